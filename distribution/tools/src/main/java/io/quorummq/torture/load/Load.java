@@ -43,6 +43,9 @@ public final class Load implements AutoCloseable {
 
     private static final int TWO_PHASE_SENDERS = 3;
 
+    /** Each publisher waits for its answer, so a high rate needs several of each kind. */
+    private static final int COPIES_PER_TEAM = 1500;
+
     private final Access access;
     private final History history;
     private final LoadSettings settings;
@@ -107,9 +110,11 @@ public final class Load implements AutoCloseable {
         }
         startConsumers();
         if (settings.outlets() == Outlets.TOPIC) {
-            publish(PUBLISHED_IN_BULK_BY_HTTP, PUBLISHED_IN_BULK);
+            for (int team = 0; team <= settings.ratePerSecond() / COPIES_PER_TEAM; team++) {
+                publish(team, PUBLISHED_IN_BULK_BY_HTTP, PUBLISHED_IN_BULK);
+            }
         } else if (settings.outlets() == Outlets.ALL) {
-            publish(PUBLISHED_BY_HTTP, SHARED_BY_JMS);
+            publish(0, PUBLISHED_BY_HTTP, SHARED_BY_JMS);
         }
     }
 
@@ -128,12 +133,12 @@ public final class Load implements AutoCloseable {
     }
 
     /** To subscriptions that exist. */
-    private void publish(Mix byHttp, Mix byJms) {
-        publish(Protocol.HTTP, 1, byHttp);
-        publish(Protocol.HTTP, 2, byHttp, "blue", "red");
-        publish(Protocol.CORE, 1, byJms, "red");
-        publish(Protocol.AMQP, 1, byJms, "blue");
-        publish(Protocol.OPENWIRE, 1, byJms, "green");
+    private void publish(int team, Mix byHttp, Mix byJms) {
+        publish(Protocol.HTTP, 2 * team + 1, byHttp);
+        publish(Protocol.HTTP, 2 * team + 2, byHttp, "blue", "red");
+        publish(Protocol.CORE, team + 1, byJms, "red");
+        publish(Protocol.AMQP, team + 1, byJms, "blue");
+        publish(Protocol.OPENWIRE, team + 1, byJms, "green");
     }
 
     private void publish(Protocol protocol, int number, Mix mix, String... tags) {

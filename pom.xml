@@ -38,6 +38,7 @@
     <jackson.version>2.22.4</jackson.version>
     <picocli.version>4.7.7</picocli.version>
     <micrometer.version>1.17.0</micrometer.version>
+    <opentelemetry.version>1.68.0</opentelemetry.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <protonj2.version>1.0.0</protonj2.version>
     <qpid-jms.version>2.10.0</qpid-jms.version>
@@ -68,6 +69,13 @@
         <groupId>org.junit</groupId>
         <artifactId>junit-bom</artifactId>
         <version>${junit.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.opentelemetry</groupId>
+        <artifactId>opentelemetry-bom</artifactId>
+        <version>${opentelemetry.version}</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>

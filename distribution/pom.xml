@@ -66,6 +66,12 @@
       <artifactId>protonj2-client</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.opentelemetry.proto</groupId>
+      <artifactId>opentelemetry-proto</artifactId>
+      <version>1.11.0-alpha</version>
+      <scope>test</scope>
+    </dependency>
     <!-- What the first release used and today's does not: tests run it beside nodes of today. -->
     <dependency>
       <groupId>org.eclipse.jetty.ee10</groupId>

@@ -23,6 +23,7 @@ import io.quorummq.cli.RunCommand;
 import io.quorummq.cli.SendCommand;
 import io.quorummq.cli.SubscriptionCommand;
 import io.quorummq.cli.TopicCommand;
+import io.quorummq.cli.TraceCommand;
 import io.quorummq.cluster.PeerConnector;
 import io.quorummq.cmqclient.LoginOptions;
 import io.quorummq.replication.identity.Pause;
@@ -62,6 +63,7 @@ public final class Main {
             new TopicCommand(cmq()),
             new SubscriptionCommand(cmq()),
             new PublishCommand(cmq(), System.in),
+            new TraceCommand(cmq()),
             new CredentialCommand(new PeerConnector(), RANDOM),
             new ClusterCommand(new PeerConnector(), CLOCK, RANDOM, Pause.real(), System::nanoTime),
             new BenchCommand(login(), CLOCK, RANDOM),

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 final class RulesArchitectureTest {
     @Test
     void theRulesOfQueuesKnowTopicsAndCoresOwnValuesAlone() {
-        requireOnly("io.quorummq.core.queue", "io.quorummq.core.topic");
+        requireOnly("io.quorummq.core.queue", "io.quorummq.core.topic", "io.quorummq.core.trace");
     }
 
     @Test

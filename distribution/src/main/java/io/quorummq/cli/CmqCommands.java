@@ -16,15 +16,18 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.time.ZoneId;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ScopeType;
+import picocli.CommandLine.TypeConversionException;
 
 /** What commands that call the CMQ API of a running node have in common: its options, one client, the exit codes. */
 public final class CmqCommands {
@@ -70,9 +73,13 @@ public final class CmqCommands {
         }
     }
 
-    /** The time by which requests are signed. */
-    Instant now() {
-        return clock.instant();
+    /** The time that this option of the command spells. */
+    Instant time(CommandLine command, String option, String text) {
+        try {
+            return new PointInTime(text).at(clock.instant(), ZoneId.systemDefault());
+        } catch (TypeConversionException e) {
+            throw new ParameterException(command, option + ": " + e.getMessage(), e);
+        }
     }
 
     /** How long it is until then. */

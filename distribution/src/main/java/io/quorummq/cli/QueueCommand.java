@@ -1,13 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cli;
 
-import java.time.Instant;
-import java.time.ZoneId;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -15,7 +12,6 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
-import picocli.CommandLine.TypeConversionException;
 
 /** {@code queue list|show|create|set|delete|clear|rewind}: the queues of a running node. */
 @Command(
@@ -26,7 +22,7 @@ public final class QueueCommand implements Runnable {
     private static final Listing QUEUES = new Listing("ListQueue", "queueList");
     private static final String ATTRIBUTES =
             "attributes by their CMQ names, in any letter case: maxMsgHeapNum, pollingWaitSeconds, visibilityTimeout,"
-                    + " maxMsgSize, msgRetentionSeconds, rewindSeconds, deadLetterPolicy; the value none takes one away";
+                    + " maxMsgSize, msgRetentionSeconds, rewindSeconds, trace, deadLetterPolicy; the value none takes one away";
 
     @Mixin
     private CmqCommands commands;
@@ -146,16 +142,8 @@ public final class QueueCommand implements Runnable {
                             names = "--dry-run",
                             description = "only say what would come again, and who receives from the queue")
                     boolean isDry) {
-        var at = since(new PointInTime(time), spec.subcommands().getOrDefault("rewind", spec.commandLine()));
+        var at = commands.time(spec.subcommands().getOrDefault("rewind", spec.commandLine()), "--to", time);
         return commands.run(spec, (client, out) -> RewindText.print(out, client, queue, at, isDry));
-    }
-
-    private Instant since(PointInTime time, CommandLine command) {
-        try {
-            return time.at(commands.now(), ZoneId.systemDefault());
-        } catch (TypeConversionException e) {
-            throw new ParameterException(command, "--to: " + e.getMessage(), e);
-        }
     }
 
     @Command(name = "clear", mixinStandardHelpOptions = true, description = "Delete a queue's messages.")

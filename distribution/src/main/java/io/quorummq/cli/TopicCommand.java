@@ -21,7 +21,7 @@ import picocli.CommandLine.Spec;
 public final class TopicCommand implements Runnable {
     private static final Listing TOPICS = new Listing("ListTopic", "topicList");
     private static final AttributeWords ATTRIBUTES =
-            new AttributeWords("a topic", List.of("maxMsgSize", "filterType"), List.of());
+            new AttributeWords("a topic", List.of("maxMsgSize", "filterType", "trace"), List.of());
 
     @Mixin
     private CmqCommands commands;
@@ -84,7 +84,7 @@ public final class TopicCommand implements Runnable {
                             paramLabel = "NAME=VALUE",
                             description =
                                     "maxMsgSize; filterType: what subscriptions filter by, 1 for tags (default), 2 for"
-                                            + " routing keys")
+                                            + " routing keys; trace")
                     @Nullable
                     List<String> attributes) {
         var parameters = parsed("create", topic, attributes);
@@ -94,16 +94,16 @@ public final class TopicCommand implements Runnable {
                         client.call("CreateTopic", parameters).join().text("topicId")));
     }
 
-    @Command(name = "set", mixinStandardHelpOptions = true, description = "Change the greatest message of a topic.")
+    @Command(name = "set", mixinStandardHelpOptions = true, description = "Change attributes of a topic.")
     int set(
             @Parameters(index = "0", paramLabel = "TOPIC", description = "its name") String topic,
-            @Parameters(index = "1..*", arity = "1..*", paramLabel = "NAME=VALUE", description = "maxMsgSize")
+            @Parameters(index = "1..*", arity = "1..*", paramLabel = "NAME=VALUE", description = "maxMsgSize, trace")
                     List<String> attributes) {
         var parameters = parsed("set", topic, attributes);
         if (parameters.containsKey("filterType")) {
             throw new ParameterException(
                     spec.subcommands().getOrDefault("set", spec.commandLine()),
-                    "the filterType of a topic is fixed; allowed: maxMsgSize=VALUE");
+                    "the filterType of a topic is fixed; allowed: maxMsgSize=VALUE, trace=VALUE");
         }
         return commands.run(
                 spec,

@@ -17,21 +17,25 @@ import java.util.concurrent.Executors;
 import java.util.function.IntSupplier;
 
 /** An HTTP server on loopback that remembers what was posted. */
-final class TestEndpoint implements AutoCloseable {
+public final class TestEndpoint implements AutoCloseable {
     /** What was posted, and when. */
-    record Post(Headers headers, String body, long nanos) {
-        String header(String name) {
+    public record Post(Headers headers, byte[] bytes, long nanos) {
+        String body() {
+            return new String(bytes, UTF_8);
+        }
+
+        public String header(String name) {
             return headers.getFirst(name);
         }
     }
 
-    final List<Post> posts = new CopyOnWriteArrayList<>();
+    public final List<Post> posts = new CopyOnWriteArrayList<>();
 
     private final ExecutorService threads = Executors.newCachedThreadPool(new DaemonThreads("endpoint"));
     private final HttpServer server;
 
     /** @param status of each answer; may take its time */
-    TestEndpoint(IntSupplier status) throws IOException {
+    public TestEndpoint(IntSupplier status) throws IOException {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 100);
         server.setExecutor(threads);
         server.createContext("/", exchange -> answer(exchange, status));
@@ -39,13 +43,13 @@ final class TestEndpoint implements AutoCloseable {
     }
 
     private void answer(HttpExchange exchange, IntSupplier status) throws IOException {
-        var body = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
+        var body = exchange.getRequestBody().readAllBytes();
         posts.add(new Post(exchange.getRequestHeaders(), body, System.nanoTime()));
         exchange.sendResponseHeaders(status.getAsInt(), -1);
         exchange.close();
     }
 
-    String address() {
+    public String address() {
         return "http://127.0.0.1:" + server.getAddress().getPort() + "/hook";
     }
 

@@ -41,6 +41,12 @@ final class ActionTable {
             action("msgRetentionSeconds", Effect.NONE, "queue set QUEUE msgRetentionSeconds=1296000"),
             action("rewindSeconds", Effect.NONE, "queue set QUEUE rewindSeconds=60"),
             action(
+                    "trace",
+                    Effect.NONE,
+                    "queue set QUEUE trace=1",
+                    "trace QUEUE --from=-1m",
+                    "QueryMessageTrace queueName=QUEUE"),
+            action(
                     "no-limits",
                     Effect.NONE,
                     "queue create DEAD",

@@ -14,6 +14,7 @@ import io.quorummq.cli.ReceiveCommand;
 import io.quorummq.cli.SendCommand;
 import io.quorummq.cli.SubscriptionCommand;
 import io.quorummq.cli.TopicCommand;
+import io.quorummq.cli.TraceCommand;
 import io.quorummq.cluster.PeerConnector;
 import io.quorummq.cmqclient.CmqClient;
 import io.quorummq.cmqclient.CmqRefusal;
@@ -49,6 +50,7 @@ final class Operator {
                         new SendCommand(commands(), InputStream.nullInputStream()),
                         new ReceiveCommand(commands()),
                         new TopicCommand(commands()),
+                        new TraceCommand(commands()),
                         new SubscriptionCommand(commands()),
                         new PublishCommand(commands(), InputStream.nullInputStream()),
                         new CredentialCommand(new PeerConnector(), random),

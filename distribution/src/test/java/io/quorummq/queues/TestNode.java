@@ -3,6 +3,8 @@ package io.quorummq.queues;
 
 import static org.awaitility.Awaitility.await;
 
+import io.quorummq.cmqclient.CmqClient;
+import io.quorummq.cmqclient.CmqClientSettings;
 import io.quorummq.config.ClusterMaker;
 import io.quorummq.config.ClusterPlan;
 import io.quorummq.config.FirstCredential;
@@ -14,6 +16,7 @@ import io.quorummq.core.credential.Credential;
 import io.quorummq.node.Node;
 import io.quorummq.torture.cluster.FreePorts;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -70,8 +73,14 @@ public final class TestNode implements AutoCloseable, InstantSource {
         return ahead;
     }
 
-    Home home() {
+    public Home home() {
         return home;
+    }
+
+    /** A client of its HTTP API, to be closed. */
+    public CmqClient cmq() {
+        return new CmqClient(
+                URI.create("http://127.0.0.1:" + port(Port.CMQ)), CREDENTIAL, CmqClientSettings.DEFAULT, this, random);
     }
 
     public int port(Port port) {

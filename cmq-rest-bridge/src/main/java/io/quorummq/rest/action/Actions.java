@@ -6,6 +6,7 @@ import io.quorummq.rest.action.message.BatchDeleteMessage;
 import io.quorummq.rest.action.message.BatchReceiveMessage;
 import io.quorummq.rest.action.message.BatchSendMessage;
 import io.quorummq.rest.action.message.DeleteMessage;
+import io.quorummq.rest.action.message.QueryMessageTrace;
 import io.quorummq.rest.action.message.ReceiveMessage;
 import io.quorummq.rest.action.message.SendMessage;
 import io.quorummq.rest.action.queue.ClearQueue;
@@ -63,6 +64,7 @@ public final class Actions {
                 new BatchReceiveMessage(),
                 new DeleteMessage(),
                 new BatchDeleteMessage(),
+                new QueryMessageTrace(),
                 new CreateTopic(),
                 new ListTopic(),
                 new GetTopicAttributes(),

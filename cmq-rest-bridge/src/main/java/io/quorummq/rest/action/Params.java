@@ -7,6 +7,7 @@ import io.quorummq.core.topic.SubscriptionName;
 import io.quorummq.core.topic.TopicName;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -84,9 +85,29 @@ public final class Params {
         return OptionalInt.of((int) number);
     }
 
+    /** 1 for on and 0 for off, if given; SDKs also write true and false (else 4000/10360). */
+    public OptionalInt flag(String name) {
+        return text(name).stream()
+                .mapToInt(value -> switch (value.toLowerCase(Locale.ROOT)) {
+                    case "1", "true" -> 1;
+                    case "0", "false" -> 0;
+                    default -> throw CmqError.WRONG_TYPE.because(name, value, "1 or true, 0 or false");
+                })
+                .findFirst();
+    }
+
     /** As {@link #integer}, of 64 bits. */
     public OptionalLong longInteger(String name) {
         return text(name).stream().mapToLong(value -> wholeNumber(name, value)).findFirst();
+    }
+
+    /** A whole number between these two, which are allowed, if given (else 4000/10350). */
+    public OptionalLong within(String name, long min, long max) {
+        var value = longInteger(name);
+        if (value.isPresent() && (value.getAsLong() < min || value.getAsLong() > max)) {
+            throw CmqError.OUT_OF_RANGE.because(name, value.getAsLong(), min + " to " + max);
+        }
+        return value;
     }
 
     /** A whole number of 64 bits that must be there. */

@@ -85,8 +85,10 @@ final class ActionExecutor {
                 var named = actions.named(request.action());
                 action = named;
                 // a stage of the broker completes on a pool thread that may write: one hand-over less
-                CompletionStage<Reply> performed =
-                        named.perform(queues.as(account()), new Params(request.parameters()), this);
+                CompletionStage<Reply> performed = broker.traces()
+                        .onBehalfOf(
+                                account(),
+                                () -> named.perform(queues.as(account()), new Params(request.parameters()), this));
                 performed.whenComplete(this::end);
             } catch (RuntimeException | Error failure) {
                 end(null, failure);

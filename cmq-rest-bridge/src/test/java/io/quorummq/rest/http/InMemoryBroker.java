@@ -17,6 +17,7 @@ import io.quorummq.core.queue.QueueRecord;
 import io.quorummq.core.queue.RewindPreview;
 import io.quorummq.core.queue.SendRules;
 import io.quorummq.core.queue.TimeFigures;
+import io.quorummq.core.trace.Traces;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -402,5 +403,10 @@ final class InMemoryBroker implements Broker {
             this.max = max;
             this.until = until;
         }
+    }
+
+    @Override
+    public Traces traces() {
+        return (destination, query) -> CompletableFuture.failedStage(new UnsupportedOperationException());
     }
 }

@@ -67,20 +67,21 @@ final class InMemoryTopics implements TopicBroker {
 
     @Override
     public synchronized CompletionStage<Topic> create(
-            TopicName name, String owner, int maxMessageBytes, FilterType filterType) {
+            TopicName name, String owner, int maxMessageBytes, FilterType filterType, boolean trace) {
         var now = clock.instant();
         var id = "topic-%08d".formatted(nextId++);
-        return put(new Topic(name, id, owner, maxMessageBytes, filterType, now, now));
+        return put(new Topic(name, id, owner, maxMessageBytes, filterType, trace, now, now));
     }
 
     @Override
-    public synchronized CompletionStage<Topic> update(Topic topic, int maxMessageBytes) {
+    public synchronized CompletionStage<Topic> update(Topic topic, int maxMessageBytes, boolean trace) {
         return put(new Topic(
                 topic.name(),
                 topic.id(),
                 topic.owner(),
                 maxMessageBytes,
                 topic.filterType(),
+                trace,
                 topic.created(),
                 clock.instant()));
     }

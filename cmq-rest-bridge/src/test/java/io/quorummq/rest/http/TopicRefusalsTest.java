@@ -137,7 +137,7 @@ final class TopicRefusalsTest {
             var caller = many.caller();
             var topics = many.broker.topics();
             for (var i = 0; i < 1000; i++) {
-                topics.create(new TopicName("t" + i), "", 1024, FilterType.TAGS)
+                topics.create(new TopicName("t" + i), "", 1024, FilterType.TAGS, false)
                         .toCompletableFuture()
                         .join();
             }

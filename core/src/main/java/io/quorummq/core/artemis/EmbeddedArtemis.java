@@ -30,6 +30,7 @@ import io.quorummq.core.artemis.send.FederatedMessages;
 import io.quorummq.core.artemis.send.SenderRules;
 import io.quorummq.core.artemis.storage.Storage;
 import io.quorummq.core.artemis.topic.TopicEngine;
+import io.quorummq.core.artemis.trace.TraceEngine;
 import io.quorummq.core.credential.Credentials;
 import io.quorummq.core.push.PushListener;
 import io.quorummq.core.queue.Broker;
@@ -95,14 +96,16 @@ public final class EmbeddedArtemis implements AutoCloseable {
     private List<EnginePart> parts() {
         var queues = context.queues();
         var creationTimes = new CreationTimes(server);
+        var topics = new TopicEngine(server, context, settings.sendLimits(), areAllUpgraded);
         return List.of(
                 creationTimes,
                 new Spellings(server, queues),
                 new QueueRecords(server, queues, creationTimes),
                 new LeaseLoader(queues),
                 new RewindEngine(server, context, settings.rewindDiskMax(), areAllUpgraded),
+                new TraceEngine(server, server::traceFiles, topics.traced(), settings.trace(), context.clock()),
                 new DelayEngine(server, new DelayTargets(context), settings.delayedBytesMax(), context.clock()),
-                new TopicEngine(server, context, settings.sendLimits(), areAllUpgraded),
+                topics,
                 new PushQueues(server, context, settings.pushedBytesMax(), settings.ageScan()),
                 new AgeScan(server, queues, settings.ageScan()));
     }

@@ -32,6 +32,7 @@ import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.config.Configuration;
+import org.apache.activemq.artemis.core.io.SequentialFileFactory;
 import org.apache.activemq.artemis.core.journal.RecordInfo;
 import org.apache.activemq.artemis.core.paging.PagingManager;
 import org.apache.activemq.artemis.core.paging.PagingStoreFactory;
@@ -305,6 +306,10 @@ final class EngineServer extends ActiveMQServerImpl {
 
     RepeatedSends repeatedSends() {
         return repeatedSends;
+    }
+
+    SequentialFileFactory traceFiles() {
+        return storage.traceFiles(engine());
     }
 
     private Storage.Engine engine() {

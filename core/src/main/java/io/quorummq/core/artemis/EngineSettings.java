@@ -4,6 +4,7 @@ package io.quorummq.core.artemis;
 import io.quorummq.core.PluginProperties;
 import io.quorummq.core.artemis.lease.LeaseLimits;
 import io.quorummq.core.artemis.send.SendLimits;
+import io.quorummq.core.artemis.trace.TraceSettings;
 import io.quorummq.core.visibility.HiddenTotals;
 import java.time.Duration;
 import java.util.List;
@@ -36,7 +37,8 @@ public record EngineSettings(
         Duration ageScan,
         long pushedBytesMax,
         long rewindDiskMax,
-        List<String> asSent) {
+        List<String> asSent,
+        TraceSettings trace) {
     /** What holds where {@code broker.xml} says nothing. */
     public static final EngineSettings DEFAULT = new EngineSettings(
             100_000,
@@ -49,7 +51,8 @@ public record EngineSettings(
             Duration.ofSeconds(1),
             1L << 30,
             16L << 30,
-            List.of());
+            List.of(),
+            TraceSettings.DEFAULT);
 
     /** Copies the list. */
     public EngineSettings {
@@ -70,7 +73,8 @@ public record EngineSettings(
                 read.seconds("age-scan-seconds", DEFAULT.ageScan, 1, Long.MAX_VALUE),
                 fromOne(read, "pushed-bytes-max", DEFAULT.pushedBytesMax),
                 fromOne(read, "rewind-disk-max", DEFAULT.rewindDiskMax),
-                read.list("as-sent-addresses"));
+                read.list("as-sent-addresses"),
+                TraceSettings.of(read));
         read.refuseUnknown();
         return settings;
     }

@@ -72,6 +72,18 @@ public enum Attribute {
         QueueAttributes applyTo(QueueAttributes queue, long value) {
             return queue.withRewind(Duration.ofSeconds(value));
         }
+    },
+    /** 1 is on. */
+    TRACE("trace", 0, 1) {
+        @Override
+        public long of(QueueAttributes queue) {
+            return queue.trace() ? 1 : 0;
+        }
+
+        @Override
+        QueueAttributes applyTo(QueueAttributes queue, long value) {
+            return queue.withTrace(value == 1);
+        }
     };
 
     private final String parameter;

@@ -9,6 +9,7 @@ import io.quorummq.core.message.NewMessage;
 import io.quorummq.core.message.QueueName;
 import io.quorummq.core.message.ReceiptHandle;
 import io.quorummq.core.topic.TopicBroker;
+import io.quorummq.core.trace.Traces;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -27,6 +28,9 @@ import java.util.concurrent.CompletionStage;
 public interface Broker {
     /** The topics beside the queues. */
     TopicBroker topics();
+
+    /** What became of their messages. */
+    Traces traces();
 
     /** Every durable queue that CMQ callers may see, ordered by name without regard to case. */
     List<QueueRecord> queues();

@@ -14,6 +14,7 @@ import java.util.Optional;
  * @param maxMessageBytes most bytes of one body
  * @param retention how long a message is kept after it was enqueued, whatever its state
  * @param rewind how long a deleted message is kept for rewinding; zero is off
+ * @param trace whether what becomes of each message is recorded
  */
 public record QueueAttributes(
         long maxMessages,
@@ -22,7 +23,8 @@ public record QueueAttributes(
         int maxMessageBytes,
         Duration retention,
         Duration rewind,
-        Optional<DeadLetterPolicy> deadLetterPolicy) {
+        Optional<DeadLetterPolicy> deadLetterPolicy,
+        boolean trace) {
     /**
      * What a limit holds that does not bind. It fits the integers of every SDK, and a node that knows no such limits takes it for
      * a number that nobody reaches.
@@ -49,6 +51,18 @@ public record QueueAttributes(
             DEFAULT.rewind(),
             Optional.empty());
 
+    /** Without a trace. */
+    public QueueAttributes(
+            long maxMessages,
+            Duration pollingWait,
+            Duration visibilityTimeout,
+            int maxMessageBytes,
+            Duration retention,
+            Duration rewind,
+            Optional<DeadLetterPolicy> deadLetterPolicy) {
+        this(maxMessages, pollingWait, visibilityTimeout, maxMessageBytes, retention, rewind, deadLetterPolicy, false);
+    }
+
     /** How old a message may grow before it is deleted or becomes a dead letter; empty where age does not matter. */
     public Optional<Duration> maxAge() {
         var byAge = deadLetterPolicy
@@ -62,43 +76,76 @@ public record QueueAttributes(
 
     QueueAttributes withMaxMessages(long value) {
         return new QueueAttributes(
-                value, pollingWait, visibilityTimeout, maxMessageBytes, retention, rewind, deadLetterPolicy);
+                value, pollingWait, visibilityTimeout, maxMessageBytes, retention, rewind, deadLetterPolicy, trace);
     }
 
     QueueAttributes withPollingWait(Duration value) {
         return new QueueAttributes(
-                maxMessages, value, visibilityTimeout, maxMessageBytes, retention, rewind, deadLetterPolicy);
+                maxMessages, value, visibilityTimeout, maxMessageBytes, retention, rewind, deadLetterPolicy, trace);
     }
 
     QueueAttributes withVisibilityTimeout(Duration value) {
         return new QueueAttributes(
-                maxMessages, pollingWait, value, maxMessageBytes, retention, rewind, deadLetterPolicy);
+                maxMessages, pollingWait, value, maxMessageBytes, retention, rewind, deadLetterPolicy, trace);
     }
 
     QueueAttributes withMaxMessageBytes(int value) {
         return new QueueAttributes(
-                maxMessages, pollingWait, visibilityTimeout, value, retention, rewind, deadLetterPolicy);
+                maxMessages, pollingWait, visibilityTimeout, value, retention, rewind, deadLetterPolicy, trace);
     }
 
     QueueAttributes withRetention(Duration value) {
         return new QueueAttributes(
-                maxMessages, pollingWait, visibilityTimeout, maxMessageBytes, value, rewind, deadLetterPolicy);
+                maxMessages, pollingWait, visibilityTimeout, maxMessageBytes, value, rewind, deadLetterPolicy, trace);
     }
 
     QueueAttributes withRewind(Duration value) {
         return new QueueAttributes(
-                maxMessages, pollingWait, visibilityTimeout, maxMessageBytes, retention, value, deadLetterPolicy);
+                maxMessages,
+                pollingWait,
+                visibilityTimeout,
+                maxMessageBytes,
+                retention,
+                value,
+                deadLetterPolicy,
+                trace);
+    }
+
+    QueueAttributes withTrace(boolean value) {
+        return new QueueAttributes(
+                maxMessages,
+                pollingWait,
+                visibilityTimeout,
+                maxMessageBytes,
+                retention,
+                rewind,
+                deadLetterPolicy,
+                value);
     }
 
     /** These attributes with this dead-letter policy. */
     public QueueAttributes withDeadLetterPolicy(DeadLetterPolicy policy) {
         return new QueueAttributes(
-                maxMessages, pollingWait, visibilityTimeout, maxMessageBytes, retention, rewind, Optional.of(policy));
+                maxMessages,
+                pollingWait,
+                visibilityTimeout,
+                maxMessageBytes,
+                retention,
+                rewind,
+                Optional.of(policy),
+                trace);
     }
 
     /** These attributes with dead-lettering off. */
     public QueueAttributes withoutDeadLetterPolicy() {
         return new QueueAttributes(
-                maxMessages, pollingWait, visibilityTimeout, maxMessageBytes, retention, rewind, Optional.empty());
+                maxMessages,
+                pollingWait,
+                visibilityTimeout,
+                maxMessageBytes,
+                retention,
+                rewind,
+                Optional.empty(),
+                trace);
     }
 }

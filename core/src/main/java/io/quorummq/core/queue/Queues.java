@@ -10,7 +10,11 @@ import io.quorummq.core.topic.Account;
 import io.quorummq.core.topic.Subscription;
 import io.quorummq.core.topic.Target;
 import io.quorummq.core.topic.TopicBroker;
+import io.quorummq.core.topic.TopicName;
 import io.quorummq.core.topic.Topics;
+import io.quorummq.core.trace.Destination;
+import io.quorummq.core.trace.TracePage;
+import io.quorummq.core.trace.TraceQuery;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -72,6 +76,20 @@ public final class Queues {
                 return changes.run(broker, change);
             }
         });
+    }
+
+    /** What became of the messages of a queue, for who may receive them. */
+    public CompletionStage<TracePage> trace(QueueName name, TraceQuery query) {
+        var broker = broker();
+        var queue = QueueNames.forgiving(broker, name);
+        require(broker, Permission.RECEIVE, queue.name());
+        return broker.traces().find(Destination.queue(queue.name().value()), query);
+    }
+
+    /** The same of a topic. */
+    public CompletionStage<TracePage> trace(TopicName name, TraceQuery query) {
+        return broker().traces()
+                .find(Destination.topic(topics().getToReceive(name).name().value()), query);
     }
 
     /** The bounds that hold for all queues. */

@@ -22,10 +22,11 @@ public interface TopicBroker {
     Optional<String> lacking(String account, Permission permission, TopicName topic);
 
     /** Creates a topic; fails with 4460/10550 if one of exactly this name has come up meanwhile. */
-    CompletionStage<Topic> create(TopicName name, String owner, int maxMessageBytes, FilterType filterType);
+    CompletionStage<Topic> create(
+            TopicName name, String owner, int maxMessageBytes, FilterType filterType, boolean trace);
 
     /** Stores a topic in place of the one of its name, and completes with it as it is known from now on. */
-    CompletionStage<Topic> update(Topic topic, int maxMessageBytes);
+    CompletionStage<Topic> update(Topic topic, int maxMessageBytes, boolean trace);
 
     /** Deletes a topic that has no subscription; fails with 4000/10540 if there is one, be it of JMS. */
     CompletionStage<Void> delete(Topic topic);

@@ -32,7 +32,8 @@ public final class Topics {
     }
 
     /** Creates a topic; refuses a name that exists in any case (4460/10550) and one topic too many (4450/10610). */
-    public CompletionStage<Topic> create(TopicName name, OptionalInt maxMessageBytes, FilterType filterType) {
+    public CompletionStage<Topic> create(
+            TopicName name, OptionalInt maxMessageBytes, FilterType filterType, boolean trace) {
         if (limits.strictNames() && name.value().indexOf('_') >= 0) {
             throw CmqError.TOPIC_NAME_FORMAT.because("topicName", name, "letters, digits and hyphens");
         }
@@ -46,7 +47,7 @@ public final class Topics {
             if (topics >= TOPICS_MAX) {
                 throw CmqError.TOO_MANY_TOPICS.because("topics", topics, "at most " + TOPICS_MAX);
             }
-            return broker.create(name, account.id(), bytes, filterType);
+            return broker.create(name, account.id(), bytes, filterType, trace);
         });
     }
 
@@ -57,17 +58,27 @@ public final class Topics {
         return topic;
     }
 
+    /** The same, for who may receive its messages. */
+    public Topic getToReceive(TopicName name) {
+        var topic = found(name);
+        require(Permission.RECEIVE, topic.name());
+        return topic;
+    }
+
     /** How many messages of the topic were not taken yet by one of its subscribers. */
     public long count(Topic topic) {
         return broker.count(topic);
     }
 
     /** Changes what the caller gave and leaves the rest. */
-    public CompletionStage<Topic> set(TopicName name, OptionalInt maxMessageBytes) {
+    public CompletionStage<Topic> set(TopicName name, OptionalInt maxMessageBytes, OptionalInt trace) {
         require(Permission.CHANGE, found(name).name());
         return account.inTurn(() -> {
             var now = found(name);
-            return broker.update(now, checkedBytes(maxMessageBytes.orElse(now.maxMessageBytes())));
+            return broker.update(
+                    now,
+                    checkedBytes(maxMessageBytes.orElse(now.maxMessageBytes())),
+                    trace.isEmpty() ? now.trace() : trace.getAsInt() == 1);
         });
     }
 

@@ -4,6 +4,7 @@ package io.quorummq.core.artemis;
 import static io.quorummq.core.artemis.TestEngine.now;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorummq.core.artemis.trace.TraceSettings;
 import io.quorummq.core.message.Delivery;
 import io.quorummq.core.queue.QueueAttributes;
 import java.nio.charset.StandardCharsets;
@@ -47,7 +48,8 @@ class AmqpClientTest {
                         standard.ageScan(),
                         standard.pushedBytesMax(),
                         standard.rewindDiskMax(),
-                        List.of("as-sent", "fleeting.*")));
+                        List.of("as-sent", "fleeting.*"),
+                        TraceSettings.DEFAULT));
         client = new AmqpClient(engine);
     }
 

@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorummq.core.ConfigurationException;
+import io.quorummq.core.artemis.trace.TraceSettings;
+import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -45,7 +48,18 @@ class EngineSettingsTest {
                         Map.entry("rewind-disk-max", "10"),
                         Map.entry("as-sent-addresses", "a, b.*"))))
                 .isEqualTo(new EngineSettings(
-                        1, 2, 3, 4, 5, 6, Duration.ofSeconds(7), Duration.ofSeconds(8), 9, 10, List.of("a", "b.*")));
+                        1,
+                        2,
+                        3,
+                        4,
+                        5,
+                        6,
+                        Duration.ofSeconds(7),
+                        Duration.ofSeconds(8),
+                        9,
+                        10,
+                        List.of("a", "b.*"),
+                        TraceSettings.DEFAULT));
     }
 
     @ParameterizedTest
@@ -63,5 +77,32 @@ class EngineSettingsTest {
         assertThatThrownBy(() -> EngineSettings.of(Map.of(key, value)))
                 .isInstanceOf(ConfigurationException.class)
                 .hasMessageContaining(key);
+    }
+
+    @Test
+    void tracesHaveTheirKeys() {
+        var set = Map.of(
+                "trace-retention-seconds",
+                "60",
+                "trace-disk-max",
+                "3000000",
+                "trace-otlp-endpoint",
+                "http://collector:4318",
+                "trace-otlp-headers",
+                "a=b c, d=e=");
+
+        assertThat(EngineSettings.of(Map.of()).trace())
+                .isEqualTo(new TraceSettings(Duration.ofDays(3), 1L << 30, Optional.empty(), Map.of()));
+        assertThat(EngineSettings.of(set).trace())
+                .isEqualTo(new TraceSettings(
+                        Duration.ofMinutes(1),
+                        3_000_000,
+                        Optional.of(URI.create("http://collector:4318/v1/traces")),
+                        Map.of("a", "b c", "d", "e=")));
+        assertThatThrownBy(() -> EngineSettings.of(Map.of("trace-otlp-endpoint", "collector:4318")))
+                .hasMessageContaining("an http or https URL");
+        assertThatThrownBy(() -> EngineSettings.of(Map.of("trace-otlp-headers", "Bearer secret")))
+                .hasMessageContaining("NAME=VALUE")
+                .hasMessageNotContaining("secret");
     }
 }

@@ -42,7 +42,8 @@ class LeaseLimitTest {
                 STANDARD.ageScan(),
                 STANDARD.pushedBytesMax(),
                 STANDARD.rewindDiskMax(),
-                STANDARD.asSent());
+                STANDARD.asSent(),
+                STANDARD.trace());
     }
 
     private TestEngine engine(EngineSettings bounds) {

@@ -3,6 +3,8 @@ package io.quorummq.core.artemis;
 
 import io.quorummq.core.artemis.storage.Storage;
 import java.io.File;
+import org.apache.activemq.artemis.core.io.SequentialFileFactory;
+import org.apache.activemq.artemis.core.io.nio.NIOSequentialFileFactory;
 import org.apache.activemq.artemis.core.paging.PagingStoreFactory;
 import org.apache.activemq.artemis.core.persistence.StorageManager;
 import org.apache.activemq.artemis.core.persistence.impl.journal.JournalStorageManager;
@@ -35,6 +37,12 @@ final class LocalStorage implements Storage {
     @Override
     public PagingStoreFactory pagingStoreFactory(Engine engine) {
         return new LocalPages(engine);
+    }
+
+    @Override
+    public SequentialFileFactory traceFiles(Engine engine) {
+        var journal = engine.server().getConfiguration().getJournalLocation();
+        return new NIOSequentialFileFactory(new File(journal.getParentFile(), "trace"), 1);
     }
 
     @Override

@@ -290,6 +290,9 @@ class RewindTest {
             send(engine, 13, 25);
 
             now(engine.broker().clear(engine.orders()));
+            assertThat(now(engine.broker().previewRewind(engine.orders(), before))
+                            .messages())
+                    .isZero();
             rewind(engine, before);
             assertThat(engine.receive(1, Duration.ofMillis(300))).isEmpty();
             await().until(() -> engine.broker().counts(engine.orders()).rewindable() == 0);

@@ -54,7 +54,7 @@ record TestTopics(TestEngine engine) {
     }
 
     Topic create(String topic, FilterType filterType) {
-        return now(domain().create(new TopicName(topic), OptionalInt.empty(), filterType));
+        return now(domain().create(new TopicName(topic), OptionalInt.empty(), filterType, false));
     }
 
     /** To a queue, which gets what has one of these tags; without tags all. */

@@ -20,6 +20,7 @@ import io.quorummq.core.queue.TimeFigures;
 import io.quorummq.core.queue.TimeFigures.Delivered;
 import io.quorummq.core.queue.TimeFigures.Leases;
 import io.quorummq.core.topic.TopicBroker;
+import io.quorummq.core.trace.Traces;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -131,6 +132,11 @@ final class MetricsTest {
 
     /** A broker without queues that has these figures. */
     private record Leading(TimeFigures timeFigures) implements Broker {
+        @Override
+        public Traces traces() {
+            return (destination, query) -> CompletableFuture.failedStage(new UnsupportedOperationException());
+        }
+
         @Override
         public TopicBroker topics() {
             throw new UnsupportedOperationException();

@@ -8,6 +8,7 @@ import java.io.File;
 import java.nio.file.Path;
 import java.util.UUID;
 import org.apache.activemq.artemis.core.config.Configuration;
+import org.apache.activemq.artemis.core.io.SequentialFileFactory;
 import org.apache.activemq.artemis.core.paging.PagingStoreFactory;
 import org.apache.activemq.artemis.core.persistence.StorageManager;
 import org.apache.activemq.artemis.core.server.NodeManager;
@@ -72,6 +73,11 @@ public final class ReplicatedStorage implements Storage {
     @Override
     public PagingStoreFactory pagingStoreFactory(Engine engine) {
         return new ReplicatedPages(engine, errors);
+    }
+
+    @Override
+    public SequentialFileFactory traceFiles(Engine engine) {
+        return new ReplicatedFiles(errors, "trace", disk.toFile(), ReplicatedFiles.Writing.OF_ONE_SENDER);
     }
 
     @Override

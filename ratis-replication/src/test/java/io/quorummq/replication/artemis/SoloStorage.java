@@ -30,6 +30,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
+import org.apache.activemq.artemis.core.io.SequentialFileFactory;
 import org.apache.activemq.artemis.core.paging.PagingStoreFactory;
 import org.apache.activemq.artemis.core.persistence.StorageManager;
 import org.apache.activemq.artemis.core.server.NodeManager;
@@ -53,6 +54,11 @@ public final class SoloStorage implements Storage, AutoCloseable {
     @Override
     public PagingStoreFactory pagingStoreFactory(Engine engine) {
         return opened(engine).pagingStoreFactory(engine);
+    }
+
+    @Override
+    public SequentialFileFactory traceFiles(Engine engine) {
+        return opened(engine).traceFiles(engine);
     }
 
     @Override

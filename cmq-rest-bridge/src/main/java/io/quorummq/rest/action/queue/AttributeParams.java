@@ -26,7 +26,9 @@ final class AttributeParams {
                 changes = changes.without(attribute);
                 continue;
             }
-            var value = params.integer(attribute.parameter());
+            var value = attribute == Attribute.TRACE
+                    ? params.flag(attribute.parameter())
+                    : params.integer(attribute.parameter());
             if (value.isPresent()) {
                 changes = changes.with(attribute, value.getAsInt());
             }

@@ -19,7 +19,11 @@ public final class CreateTopic implements Action {
                 .orElseThrow(
                         () -> CmqError.OUT_OF_RANGE.because("filterType", number, "1 for tags, 2 for routing keys"));
         return queues.topics()
-                .create(params.topicName(), params.integer("maxMsgSize"), filterType)
+                .create(
+                        params.topicName(),
+                        params.integer("maxMsgSize"),
+                        filterType,
+                        params.flag("trace").orElse(0) == 1)
                 .thenApply(topic -> Reply.of("topicId", topic.id()));
     }
 }

@@ -28,6 +28,7 @@ public final class GetTopicAttributes implements Action {
         members.put("filterType", topic.filterType().number());
         members.put("maxMsgSize", topic.maxMessageBytes());
         members.put("msgRetentionSeconds", RETENTION_SECONDS);
+        members.put("trace", topic.trace() ? 1 : 0);
         members.put("msgCount", topics.count(topic));
         members.put("createTime", topic.created().getEpochSecond());
         members.put("lastModifyTime", topic.modified().getEpochSecond());

@@ -8,12 +8,12 @@ import io.quorummq.rest.action.Params;
 import io.quorummq.rest.action.Reply;
 import java.util.concurrent.CompletionStage;
 
-/** Changes the greatest message that a topic takes; all else of it is fixed. */
+/** Changes the greatest message that a topic takes, and whether it has a trace; all else of it is fixed. */
 public final class SetTopicAttributes implements Action {
     @Override
     public CompletionStage<Reply> perform(Queues queues, Params params, Caller caller) {
         return queues.topics()
-                .set(params.topicName(), params.integer("maxMsgSize"))
+                .set(params.topicName(), params.integer("maxMsgSize"), params.flag("trace"))
                 .thenApply(topic -> Reply.done());
     }
 }

@@ -20,6 +20,7 @@ import io.quorummq.core.artemis.send.SendLimits;
 import io.quorummq.core.artemis.storage.Operation;
 import io.quorummq.core.artemis.topic.ArtemisTopics;
 import io.quorummq.core.artemis.topic.TopicEngine;
+import io.quorummq.core.artemis.trace.TraceEngine;
 import io.quorummq.core.message.DeduplicationId;
 import io.quorummq.core.message.Delivery;
 import io.quorummq.core.message.MessageId;
@@ -35,6 +36,7 @@ import io.quorummq.core.queue.RewindPreview;
 import io.quorummq.core.queue.TimeFigures;
 import io.quorummq.core.thread.Calls;
 import io.quorummq.core.topic.TopicBroker;
+import io.quorummq.core.trace.Traces;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -61,6 +63,7 @@ public final class ArtemisBroker implements Broker {
     private final Calls control;
 
     private final TopicBroker topics;
+    private final Traces traces;
 
     public ArtemisBroker(
             ActiveMQServer server,
@@ -72,6 +75,7 @@ public final class ArtemisBroker implements Broker {
         this.server = server;
         this.repeatedSends = repeatedSends;
         this.context = context;
+        this.traces = context.part(TraceEngine.class);
         this.permissions = new CallerPermissions(server, security);
         this.spellings = context.part(Spellings.class);
         this.lookup = new QueueLookup(server, context.queues());
@@ -86,6 +90,11 @@ public final class ArtemisBroker implements Broker {
     @Override
     public TopicBroker topics() {
         return topics;
+    }
+
+    @Override
+    public Traces traces() {
+        return traces;
     }
 
     @Override
@@ -193,8 +202,9 @@ public final class ArtemisBroker implements Broker {
 
     @Override
     public CompletionStage<Void> rewind(QueueRecord queue, Instant since) {
+        var client = gate(queue.name()).trace().client();
         return control.call(() -> gate(queue.name()))
-                .thenCompose(gate -> rewinds().rewind(gate, inRange(since, queue)));
+                .thenCompose(gate -> rewinds().rewind(gate, inRange(since, queue), client));
     }
 
     @Override

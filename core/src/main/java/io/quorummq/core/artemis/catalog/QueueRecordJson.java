@@ -35,6 +35,9 @@ final class QueueRecordJson {
             json.writeNumberField("maxMessageBytes", attributes.maxMessageBytes());
             json.writeNumberField("retention", attributes.retention().toSeconds());
             json.writeNumberField("rewind", attributes.rewind().toSeconds());
+            if (attributes.trace()) {
+                json.writeBooleanField("trace", true);
+            }
             if (attributes.deadLetterPolicy().isPresent()) {
                 var policy = attributes.deadLetterPolicy().get();
                 json.writeStringField("deadLetterQueue", policy.target().value());
@@ -69,7 +72,8 @@ final class QueueRecordJson {
                 Math.toIntExact(number(fields, "maxMessageBytes")),
                 seconds(fields, "retention"),
                 seconds(fields, "rewind"),
-                policy(fields));
+                policy(fields),
+                Boolean.parseBoolean(fields.get("trace")));
         return new QueueRecord(
                 name,
                 id,

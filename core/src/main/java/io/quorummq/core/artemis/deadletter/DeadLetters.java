@@ -3,6 +3,8 @@ package io.quorummq.core.artemis.deadletter;
 
 import io.quorummq.core.artemis.message.MessageMapper;
 import io.quorummq.core.artemis.storage.EnginePagingStore;
+import io.quorummq.core.artemis.trace.Traced;
+import io.quorummq.core.trace.Stage;
 import java.time.InstantSource;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
@@ -104,6 +106,9 @@ public final class DeadLetters {
                     target,
                     status);
             return false;
+        }
+        if (from instanceof Traced traced) {
+            traced.trace().leavesAs(ref, Stage.DEAD_LETTERED, "to " + target + ": " + reason);
         }
         from.acknowledge(tx, ref, AckReason.KILLED, null, delivering);
         tx.commit();

@@ -79,12 +79,15 @@ public final class QueueRules {
 
     /** The same where messages may grow as old as this. */
     public static long expiresAt(Message message, Duration maxAge) {
-        return MessageMapper.enqueuedMillis(message) <= 0 ? Long.MAX_VALUE : produced(message) + maxAge.toMillis();
+        return MessageMapper.enqueuedMillis(message) <= 0
+                ? Long.MAX_VALUE
+                : MessageMapper.producedMillis(message) + maxAge.toMillis();
     }
 
-    /** When the message came to its queue, or was due there; 0 if nobody noted it. */
-    public static long produced(Message message) {
-        return Math.max(MessageMapper.enqueuedMillis(message), MessageMapper.dueMillis(message));
+    /** Whether what becomes of messages here is recorded. */
+    public boolean isTraced() {
+        var known = record;
+        return known != null && known.attributes().trace();
     }
 
     private <P extends DeadLetterPolicy> Optional<P> policy(Class<P> kind) {

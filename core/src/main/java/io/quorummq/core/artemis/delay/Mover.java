@@ -281,8 +281,8 @@ final class Mover {
         var tx = new TransactionImpl(storage());
         try {
             store(ref.getMessage(), ticket, Wheel.place(planner.wake(ticket, ref.getMessage()), clock.millis()), tx);
-            queue.acknowledge(tx, ref, AckReason.NORMAL, null, ref.isInDelivery());
             destinations.postponed(tx, queue, ref);
+            queue.acknowledge(tx, ref, AckReason.NORMAL, null, ref.isInDelivery());
         } catch (Exception e) {
             tx.rollback();
             throw e;
@@ -300,8 +300,8 @@ final class Mover {
                 store(ref.getMessage(), ticket, Wheel.place(planner.wake(ticket, ref.getMessage()), now), tx);
             }
             for (var ref : refs) {
-                queue.acknowledge(tx, ref, AckReason.NORMAL, null, false);
                 destinations.postponed(tx, queue, ref);
+                queue.acknowledge(tx, ref, AckReason.NORMAL, null, false);
             }
         });
     }

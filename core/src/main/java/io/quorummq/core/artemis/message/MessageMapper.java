@@ -158,6 +158,11 @@ public final class MessageMapper {
         return due == null ? 0 : due;
     }
 
+    /** When the message came to its queue, or was due there; 0 if nobody noted it. */
+    public static long producedMillis(Message message) {
+        return Math.max(enqueuedMillis(message), dueMillis(message));
+    }
+
     /** Notes why a queue gave the message up. */
     public static void noteDeadLetter(Message message, String reason) {
         message.setBrokerProperty(DEAD_LETTER_REASON, SimpleString.of(reason));

@@ -43,7 +43,7 @@ public interface EnginePart extends AutoCloseable {
         return pages;
     }
 
-    /** The message, which this transaction removes from its queue, comes to it once more when it is due. */
+    /** The message, which this transaction is about to remove from its queue, comes to it once more when it is due. */
     default void postponed(Transaction tx, Queue queue, MessageReference ref) throws Exception {}
 
     /** Loads what it has stored otherwise: queues, messages and records are there, but no message moves and no client is let in yet. */

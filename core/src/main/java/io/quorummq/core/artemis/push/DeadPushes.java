@@ -5,6 +5,7 @@ import io.quorummq.core.artemis.deadletter.DeadLetters;
 import io.quorummq.core.artemis.part.QueueAddress;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.message.QueueName;
+import io.quorummq.core.trace.Stage;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -57,6 +58,7 @@ final class DeadPushes {
         if (deadLetters.canTake(settings)) {
             return movedAsConfigured(queue, ref, settings, reason) ? Outcome.KEPT : Outcome.STAYS;
         }
+        queue.trace().leavesAs(ref, Stage.DELETED, reason);
         queue.acknowledge(null, ref, AckReason.KILLED, null, false);
         warn(queue, reason);
         return Outcome.LOST;

@@ -20,6 +20,7 @@ import io.quorummq.core.queue.BrokerClosedException;
 import io.quorummq.core.thread.FutureFailure;
 import io.quorummq.core.topic.Subscription;
 import io.quorummq.core.topic.Target;
+import io.quorummq.core.trace.Stage;
 import io.quorummq.core.visibility.Lease;
 import java.time.Duration;
 import java.time.Instant;
@@ -187,12 +188,18 @@ final class LeasedPushes implements PushQueue {
 
     @Override
     public CompletionStage<Void> delete(PushMessage message) {
-        return settle(message.handle(), ref -> gate.acknowledge(null, ref, AckReason.NORMAL, null, false));
+        return settle(message.handle(), ref -> {
+            gate.trace().leavesAs(ref, Stage.PUSHED, "");
+            gate.acknowledge(null, ref, AckReason.NORMAL, null, false);
+        });
     }
 
     @Override
     public CompletionStage<Void> postpone(PushMessage message, Duration delay) {
-        return settle(message.handle(), ref -> hide(ref, delay));
+        return settle(message.handle(), ref -> {
+            gate.trace().returned(ref, "not taken by the endpoint");
+            hide(ref, delay);
+        });
     }
 
     @Override
@@ -202,6 +209,7 @@ final class LeasedPushes implements PushQueue {
 
     private CompletionStage<Void> giveBack(ReceiptHandle handle) {
         return settle(handle, ref -> {
+            gate.trace().returned(ref, "not posted");
             ref.decrementDeliveryCount();
             gate.leases().remember(ref, 0);
             gate.addSorted(ref, true);

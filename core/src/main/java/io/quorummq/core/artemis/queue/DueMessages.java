@@ -4,6 +4,7 @@ package io.quorummq.core.artemis.queue;
 import io.quorummq.core.artemis.delay.DelayEngine;
 import io.quorummq.core.artemis.gate.PlaceJournal;
 import io.quorummq.core.artemis.message.MessageMapper;
+import io.quorummq.core.visibility.Lease;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -45,6 +46,7 @@ public final class DueMessages {
         for (var ref : queue.table().due(now, MESSAGES_MAX)) {
             var due = ref.getScheduledDeliveryTime();
             var isNew = due > 0 && due == MessageMapper.dueMillis(ref.getMessage());
+            traceEndOfLease(ref);
             ref.setScheduledDeliveryTime(0);
             if (queue.removals().left(ref) || (isNew && wentBehindPages(ref, due))) {
                 continue;
@@ -57,6 +59,16 @@ public final class DueMessages {
         giveBack(returned);
         append(arrived);
         queue.gate().ring();
+    }
+
+    private void traceEndOfLease(MessageReference ref) {
+        if (queue.trace().isOn()
+                && queue.table()
+                        .lease(ref.getMessageID())
+                        .filter(lease -> lease.handle() != Lease.NO_HANDLE)
+                        .isPresent()) {
+            queue.trace().returned(ref, "its lease ended");
+        }
     }
 
     private void giveBack(List<MessageReference> returned) {

@@ -11,7 +11,11 @@ import io.quorummq.core.artemis.gate.HiddenMessages;
 import io.quorummq.core.artemis.gate.PlaceJournal;
 import io.quorummq.core.artemis.lease.GivenBack;
 import io.quorummq.core.artemis.lease.Leases;
+import io.quorummq.core.artemis.trace.QueueTrace;
+import io.quorummq.core.artemis.trace.TraceEngine;
+import io.quorummq.core.artemis.trace.Traced;
 import io.quorummq.core.thread.Alarm;
+import io.quorummq.core.trace.Stage;
 import io.quorummq.core.visibility.Lease;
 import io.quorummq.core.visibility.VisibilityTable;
 import java.util.ArrayList;
@@ -40,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Messages under a lease are not in delivery as Artemis understands it, so that they do not stop the reading of pages.
  */
-public final class GateQueue extends QueueImpl {
+public final class GateQueue extends QueueImpl implements Traced {
     private final ActiveMQServer server;
     private final VisibilityTable<MessageReference> table;
     private final QueueRules rules = new QueueRules();
@@ -54,6 +58,7 @@ public final class GateQueue extends QueueImpl {
     private final Removals removals;
     private final Redelivery redelivery;
     private final Receiver receiver;
+    private final QueueTrace trace;
     private volatile boolean closed;
 
     GateQueue(
@@ -77,6 +82,7 @@ public final class GateQueue extends QueueImpl {
                 server,
                 factory);
         this.server = server;
+        this.trace = context.part(TraceEngine.class).traceOf(this, rules::isTraced);
         this.table = new VisibilityTable<>(context.totals());
         var clock = context.clock();
         var storage = server.getStorageManager();
@@ -99,6 +105,11 @@ public final class GateQueue extends QueueImpl {
 
     public QueueRules rules() {
         return rules;
+    }
+
+    @Override
+    public QueueTrace trace() {
+        return trace;
     }
 
     public Gate gate() {
@@ -229,6 +240,7 @@ public final class GateQueue extends QueueImpl {
         if (lease.isPresent()) {
             leases.end(tx, lease.get());
         }
+        trace.left(tx, ref, reason, consumer);
     }
 
     /** An acknowledgement of a prepared transaction, read from the journal; the lease record is in it already. */
@@ -311,11 +323,13 @@ public final class GateQueue extends QueueImpl {
             return purge.endIfCleared(ref, true) || redelivery.reject(ref);
         }
         redelivery.requireDeadLetters(ref);
+        trace.leavesAs(ref, Stage.DEAD_LETTERED, "by an administrator");
         return super.sendToDeadLetterAddress(tx, ref);
     }
 
     /** To the queue that Artemis makes for the dead letters of this one alone. */
     boolean sendToOwnDeadLetterQueue(MessageReference ref) throws Exception {
+        trace.leavesAs(ref, Stage.DEAD_LETTERED, Redelivery.reason(ref));
         return super.sendToDeadLetterAddress(null, ref);
     }
 

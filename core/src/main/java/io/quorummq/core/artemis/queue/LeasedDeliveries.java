@@ -53,7 +53,12 @@ final class LeasedDeliveries {
             if (deliveries.isEmpty()) {
                 return false;
             }
-            operation.whenDurable(() -> receive.answer().complete(deliveries), receive.answer()::completeExceptionally);
+            operation.whenDurable(
+                    () -> {
+                        refs.subList(0, fit).forEach(ref -> queue.trace().delivered(ref, receive.client()));
+                        receive.answer().complete(deliveries);
+                    },
+                    receive.answer()::completeExceptionally);
         } catch (Exception e) {
             queue.addSorted(List.copyOf(unleased), true);
             LOG.error("Queue {}: a receive failed", queue.getName(), e);

@@ -22,16 +22,23 @@ final class PendingReceive<D> {
     private final int max;
     private final Duration visibility;
     private final Reading<D> reading;
+    private final String client;
     private final CompletableFuture<List<D>> answer = new CompletableFuture<>();
     private final List<MessageReference> taken = new ArrayList<>();
     private boolean overdue;
     private volatile @Nullable ScheduledFuture<?> timeout;
 
     /** @param visibility how long the messages are leased */
-    PendingReceive(int max, Duration visibility, Reading<D> reading) {
+    PendingReceive(int max, Duration visibility, Reading<D> reading, String client) {
+        this.client = client;
         this.max = max;
         this.visibility = visibility;
         this.reading = reading;
+    }
+
+    /** As a trace names who receives. */
+    String client() {
+        return client;
     }
 
     Duration visibility() {

@@ -60,7 +60,8 @@ public final class Receiver implements Consumer {
 
     /** The same for who wants to read the messages otherwise. */
     public <D> CompletableFuture<List<D>> receive(int max, Duration wait, Duration visibility, Reading<D> reading) {
-        var request = new PendingReceive<>(max, visibility, reading);
+        var request =
+                new PendingReceive<>(max, visibility, reading, queue.trace().client());
         synchronized (queue) {
             if (closed) {
                 request.endEmpty(engineCloses);

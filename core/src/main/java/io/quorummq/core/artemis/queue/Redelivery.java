@@ -52,6 +52,7 @@ final class Redelivery {
      * @return whether the message returns to its queue, at once or after a delay
      */
     boolean returns(MessageReference ref, boolean ignoreDelay) throws Exception {
+        queue.trace().returned(ref, "by its consumer");
         var settings = settings();
         if (endsFor(ref, settings)) {
             return false;

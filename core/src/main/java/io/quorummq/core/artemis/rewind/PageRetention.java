@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.rewind;
 
-import io.quorummq.core.artemis.deadletter.QueueRules;
+import io.quorummq.core.artemis.message.MessageMapper;
 import io.quorummq.core.artemis.rewind.PageJournal.Left;
 import io.quorummq.core.artemis.storage.EnginePagingStore;
 import io.quorummq.core.artemis.storage.PageKeeper;
@@ -334,7 +334,7 @@ final class PageRetention implements PageKeeper {
     }
 
     static long produced(PagedMessage message) {
-        return QueueRules.produced(message.getMessage());
+        return MessageMapper.producedMillis(message.getMessage());
     }
 
     private void expire() throws Exception {

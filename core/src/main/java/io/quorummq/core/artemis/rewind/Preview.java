@@ -11,11 +11,13 @@ import org.apache.activemq.artemis.core.server.ServerConsumer;
 final class Preview {
     private final PageRetention retention;
     private final long since;
+    private final long clearedBelow;
     private long messages;
     private long first = Long.MAX_VALUE;
     private long last;
 
-    Preview(PageRetention retention, long since) {
+    Preview(PageRetention retention, long since, long clearedBelow) {
+        this.clearedBelow = clearedBelow;
         this.retention = retention;
         this.since = since;
     }
@@ -25,7 +27,10 @@ final class Preview {
         var store = retention.store();
         for (var page = store.getFirstPage(); page <= store.getCurrentWritingPage(); page++) {
             var kept = retention.kept(page);
-            if (kept != null && retention.isComplete(page) && (kept.first() >= since || kept.last() < since)) {
+            if (kept != null
+                    && kept.firstId() >= clearedBelow
+                    && retention.isComplete(page)
+                    && (kept.first() >= since || kept.last() < since)) {
                 add(kept.first() >= since ? kept.messages() : 0, kept.first(), kept.last());
             } else {
                 count(page);
@@ -51,7 +56,9 @@ final class Preview {
             while (all.hasNext()) {
                 var message = all.next();
                 var produced = PageRetention.produced(message);
-                if (consumed.get(message.getMessageNumber()) && produced >= since) {
+                if (consumed.get(message.getMessageNumber())
+                        && produced >= since
+                        && message.getMessage().getMessageID() >= clearedBelow) {
                     add(1, produced, produced);
                 }
             }

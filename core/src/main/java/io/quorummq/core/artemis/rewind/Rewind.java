@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.rewind;
 
-import io.quorummq.core.artemis.deadletter.QueueRules;
+import io.quorummq.core.artemis.message.MessageMapper;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.storage.Operation;
 import io.quorummq.core.thread.Unattended;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -58,12 +59,14 @@ final class Rewind {
     }
 
     /** Completes when it is durable. */
-    CompletableFuture<Void> run() {
+    CompletableFuture<Void> run(String client) {
         var wasPaused = queue.isPaused();
         queue.pause();
         settle(PORTIONS, () -> {
             try (var operation = new Operation(server)) {
                 perform();
+                // before the first delivery; in the log it stands behind the commit, and is lost with it
+                queue.trace().rewound(Instant.ofEpochMilli(since), client);
                 operation.whenDurable(() -> done.complete(null), done::completeExceptionally);
             } catch (Throwable e) {
                 done.completeExceptionally(e);
@@ -141,7 +144,7 @@ final class Rewind {
     }
 
     private boolean isMeant(MessageReference ref) {
-        return ref.isPaged() && QueueRules.produced(ref.getMessage()) >= since;
+        return ref.isPaged() && MessageMapper.producedMillis(ref.getMessage()) >= since;
     }
 
     private void rewind(long page, BitSet ready, Transaction tx) throws Exception {

@@ -190,15 +190,19 @@ public final class RewindEngine implements EnginePart, ActiveMQServerQueuePlugin
     }
 
     /** Has everything come again that was produced since then; completes when that is durable. */
-    public CompletionStage<Void> rewind(GateQueue queue, Instant since) {
-        return new Rewind(server, queue, retentionOf(queue), since.toEpochMilli()).run();
+    public CompletionStage<Void> rewind(GateQueue queue, Instant since, String client) {
+        return new Rewind(server, queue, retentionOf(queue), since.toEpochMilli()).run(client);
     }
 
     /** What {@link #rewind} would bring back. */
     public CompletionStage<RewindPreview> preview(GateQueue queue, Instant since) {
         var retention = retentionOf(queue);
         return new Calls(retention.store().getExecutor())
-                .call(() -> new Preview(retention, since.toEpochMilli()).of(queue));
+                .call(() -> new Preview(
+                                retention,
+                                since.toEpochMilli(),
+                                queue.clearing().clearedBelow())
+                        .of(queue));
     }
 
     private PageRetention retentionOf(GateQueue queue) {

@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.storage;
 
 import java.io.File;
 import org.apache.activemq.artemis.core.io.IOCriticalErrorListener;
+import org.apache.activemq.artemis.core.io.SequentialFileFactory;
 import org.apache.activemq.artemis.core.paging.PagingStoreFactory;
 import org.apache.activemq.artemis.core.persistence.StorageManager;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
@@ -23,6 +24,9 @@ public interface Storage {
 
     /** Pages. */
     PagingStoreFactory pagingStoreFactory(Engine engine);
+
+    /** Traces of messages. A write may be refused where the store is busy, and that stops nothing else. */
+    SequentialFileFactory traceFiles(Engine engine);
 
     /** The node's identity, and the right to be the one that uses these files. */
     NodeManager nodeManager(Engine engine, File directory);

@@ -69,14 +69,22 @@ public final class ArtemisTopics implements TopicBroker {
     }
 
     @Override
-    public CompletionStage<Topic> create(TopicName name, String owner, int maxMessageBytes, FilterType filterType) {
-        return control.call(() -> catalog.create(name, owner, maxMessageBytes, filterType));
+    public CompletionStage<Topic> create(
+            TopicName name, String owner, int maxMessageBytes, FilterType filterType, boolean trace) {
+        return control.call(() -> catalog.create(name, owner, maxMessageBytes, filterType, trace));
     }
 
     @Override
-    public CompletionStage<Topic> update(Topic topic, int maxMessageBytes) {
+    public CompletionStage<Topic> update(Topic topic, int maxMessageBytes, boolean trace) {
         return control.call(() -> catalog.store(new Topic(
-                topic.name(), topic.id(), topic.owner(), maxMessageBytes, topic.filterType(), topic.created(), now())));
+                topic.name(),
+                topic.id(),
+                topic.owner(),
+                maxMessageBytes,
+                topic.filterType(),
+                trace,
+                topic.created(),
+                now())));
     }
 
     @Override

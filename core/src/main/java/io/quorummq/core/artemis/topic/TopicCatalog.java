@@ -84,21 +84,23 @@ final class TopicCatalog {
 
     private static Topic untold(TopicName name, AddressInfo address) {
         var created = Instant.ofEpochMilli(address.getCreatedTimestamp());
-        return new Topic(name, id(address), "", Limits.DEFAULT.messageBytes(), FilterType.TAGS, created, created);
+        return new Topic(
+                name, id(address), "", Limits.DEFAULT.messageBytes(), FilterType.TAGS, false, created, created);
     }
 
     private static String id(AddressInfo address) {
         return Ids.of("topic-", address.getId());
     }
 
-    Topic create(TopicName name, String owner, int maxMessageBytes, FilterType filterType) throws Exception {
+    Topic create(TopicName name, String owner, int maxMessageBytes, FilterType filterType, boolean trace)
+            throws Exception {
         if (exact(name).isPresent()) {
             throw CmqError.TOPIC_EXISTS.exception();
         }
         requireAllToKnowTopics(name);
         var now = Instant.ofEpochMilli(clock.millis());
         var id = Ids.of("topic-", server.getStorageManager().generateID());
-        return store(new Topic(name, id, owner, maxMessageBytes, filterType, now, now));
+        return store(new Topic(name, id, owner, maxMessageBytes, filterType, trace, now, now));
     }
 
     /** Has a topic stay until somebody deletes it, also one that JMS made: it would go with its last subscriber. */
@@ -111,6 +113,11 @@ final class TopicCatalog {
     /** Whether a topic at this address stays although nobody uses it. */
     boolean isKept(SimpleString address) {
         return told.containsKey(address.toString());
+    }
+
+    boolean isTraced(SimpleString address) {
+        var topic = told.get(address.toString());
+        return topic != null && topic.trace();
     }
 
     Topic store(Topic topic) throws Exception {

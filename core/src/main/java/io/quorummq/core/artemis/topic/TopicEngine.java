@@ -9,6 +9,7 @@ import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.send.Room;
 import io.quorummq.core.artemis.send.SendLimits;
+import io.quorummq.core.artemis.trace.TracedTopics;
 import io.quorummq.core.topic.Subscription;
 import io.quorummq.core.topic.Topic;
 import io.quorummq.core.topic.TopicName;
@@ -51,6 +52,11 @@ public final class TopicEngine implements EnginePart, ActiveMQServerQueuePlugin,
         var lookup = new QueueLookup(server, context.queues());
         this.subscribers = new Subscribers(server, lookup, new Room(server, limits), clock);
         this.rules = new PublishRules(subscribers, limits, clock);
+    }
+
+    /** The topics as traces need them. */
+    public TracedTopics traced() {
+        return new TopicsOfTraces(catalog, subscriptions);
     }
 
     TopicCatalog catalog() {

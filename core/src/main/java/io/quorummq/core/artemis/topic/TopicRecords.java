@@ -54,6 +54,7 @@ final class TopicRecords {
                 .put("owner", topic.owner())
                 .put("maxMessageBytes", Integer.toString(topic.maxMessageBytes()))
                 .put("filterType", topic.filterType().name())
+                .put("trace", topic.trace() ? List.of("true") : List.of())
                 .put("created", topic.created())
                 .put("modified", topic.modified());
         topics.store(topic.name().value(), fields.toString());
@@ -66,6 +67,7 @@ final class TopicRecords {
                 fields.get("owner"),
                 Integer.parseInt(fields.get("maxMessageBytes")),
                 FilterType.valueOf(fields.get("filterType")),
+                fields.find("trace").isPresent(),
                 fields.time("created"),
                 fields.time("modified"));
     }

@@ -1,0 +1,41 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.topic;
+
+import io.quorummq.core.artemis.part.InternalQueues;
+import io.quorummq.core.artemis.trace.TracedTopics;
+import io.quorummq.core.topic.Target;
+import io.quorummq.core.topic.TopicName;
+import java.util.Map;
+import java.util.TreeMap;
+import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.api.core.SimpleString;
+
+/** Tells traces of topics and their subscriptions. */
+record TopicsOfTraces(TopicCatalog catalog, Subscriptions subscriptions) implements TracedTopics {
+    @Override
+    public boolean isTraced(SimpleString address) {
+        return catalog.isTraced(address);
+    }
+
+    @Override
+    public String subscriptionOf(SimpleString queue) {
+        return InternalQueues.PUSH
+                .id(queue)
+                .flatMap(subscriptions::find)
+                .map(subscription -> subscription.name().value())
+                .orElseGet(queue::toString);
+    }
+
+    @Override
+    public Map<String, String> queuesFor(SimpleString address, Message message) {
+        var labels = Labels.of(message);
+        var queues = new TreeMap<String, String>();
+        for (var subscription : subscriptions.of(new TopicName(address.toString()))) {
+            if (subscription.target() instanceof Target.OfQueue target
+                    && subscription.filter().matches(labels.tags(), labels.routingKey())) {
+                queues.put(subscription.name().value(), target.queue().value());
+            }
+        }
+        return queues;
+    }
+}

@@ -1,0 +1,134 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.trace;
+
+import io.quorummq.core.thread.Calls;
+import io.quorummq.core.trace.Destination;
+import io.quorummq.core.trace.TraceBlock;
+import io.quorummq.core.trace.TraceEvent;
+import io.quorummq.core.trace.TracePage;
+import io.quorummq.core.trace.TraceQuery;
+import io.quorummq.core.trace.TraceSearch;
+import java.io.IOException;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Takes events without ever waiting, writes them in blocks, and finds them again. What it cannot keep up with is dropped and counted. */
+final class TraceLog {
+    static final int WAITING_MAX = 16 * TraceBlock.EVENTS_MAX;
+
+    private static final Logger LOG = LoggerFactory.getLogger(TraceLog.class);
+
+    private final BlockingQueue<TraceEvent> waiting = new LinkedBlockingQueue<>(WAITING_MAX);
+    private final AtomicLong dropped = new AtomicLong();
+    private final AtomicBoolean isWriteAsked = new AtomicBoolean();
+    private final TraceSegments segments;
+    private final Consumer<TraceEvent> export;
+    private final BooleanSupplier isDiskFull;
+    private final Executor executor;
+    private final InstantSource clock;
+    private boolean isFailing;
+    private boolean isClosed;
+
+    /** @param export gets each event, on one thread at a time */
+    TraceLog(
+            TraceSegments segments,
+            Consumer<TraceEvent> export,
+            BooleanSupplier isDiskFull,
+            Executor executor,
+            InstantSource clock) {
+        this.segments = segments;
+        this.export = export;
+        this.isDiskFull = isDiskFull;
+        this.executor = executor;
+        this.clock = clock;
+    }
+
+    void add(TraceEvent event) {
+        if (!waiting.offer(event)) {
+            dropped.incrementAndGet();
+        } else if (waiting.size() >= TraceBlock.EVENTS_MAX) {
+            writeSoon();
+        }
+    }
+
+    /** Has what waits written, and what is too old deleted. */
+    void writeSoon() {
+        if (isWriteAsked.compareAndSet(false, true)) {
+            try {
+                executor.execute(this::write);
+            } catch (RejectedExecutionException stopping) {
+                LOG.debug("The last events of the trace are not written", stopping);
+            }
+        }
+    }
+
+    private synchronized void write() {
+        isWriteAsked.set(false);
+        if (isClosed) {
+            return;
+        }
+        try {
+            if (isDiskFull.getAsBoolean()) {
+                segments.deleteOldest();
+            }
+            for (var left = waiting.size(); left > 0; left -= TraceBlock.EVENTS_MAX) {
+                writeBlock();
+            }
+            segments.trim(clock.millis());
+        } catch (Exception e) {
+            if (!isFailing) {
+                LOG.warn("Events of the trace are dropped until they can be written again: {}", e.toString());
+            }
+            isFailing = true;
+        }
+    }
+
+    private void writeBlock() throws Exception {
+        var events = new ArrayList<TraceEvent>();
+        waiting.drainTo(events, TraceBlock.EVENTS_MAX);
+        var before = dropped.getAndAdd(events.size()); // until they are written
+        events.forEach(export);
+        if (isDiskFull.getAsBoolean()) {
+            throw new IOException("the disk is full");
+        }
+        segments.append(TraceBlock.encode(events, before), clock.millis());
+        dropped.addAndGet(-before - events.size());
+        isFailing = false;
+    }
+
+    /** Sees all that was added before. */
+    CompletionStage<TracePage> find(Destination destination, TraceQuery query) {
+        writeSoon();
+        return goOn(new TraceSearch(destination, query));
+    }
+
+    /** A segment at a time, so that events are written in between. */
+    private CompletionStage<TracePage> goOn(TraceSearch search) {
+        return new Calls(executor)
+                .call(() -> showNext(search))
+                .thenCompose(wasShown ->
+                        wasShown && !search.isFull() ? goOn(search) : CompletableFuture.completedStage(search.page()));
+    }
+
+    private synchronized boolean showNext(TraceSearch search) throws Exception {
+        return segments.showNext(search);
+    }
+
+    /** Writes what waits, and nothing after that. */
+    synchronized void close() {
+        write();
+        isClosed = true;
+    }
+}

@@ -1,0 +1,115 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.trace;
+
+import io.quorummq.core.trace.TraceSearch;
+import java.nio.ByteBuffer;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.apache.activemq.artemis.core.io.SequentialFile;
+import org.apache.activemq.artemis.core.io.SequentialFileFactory;
+
+/** The files of the trace, each named by the time at which it was begun; they are appended to, and deleted whole. One thread at a time. */
+final class TraceSegments {
+    /** One is read at once. */
+    static final int BYTES = 1 << 20;
+
+    private static final String EXTENSION = "trace";
+
+    private final SequentialFileFactory files;
+    private final TraceSettings settings;
+    private final NavigableMap<Long, Long> sizes = new TreeMap<>();
+    private long bytes;
+
+    /** False after a start and after a failure: the last one may end in the middle of a block. */
+    private boolean isLastOpen;
+
+    TraceSegments(SequentialFileFactory files, TraceSettings settings) throws Exception {
+        this.files = files;
+        this.settings = settings;
+        files.createDirs();
+        for (var name : files.listFiles(EXTENSION)) {
+            grown(
+                    Long.parseLong(name.substring(0, name.indexOf('.'))),
+                    files.createSequentialFile(name).size());
+        }
+    }
+
+    private void grown(long segment, long by) {
+        sizes.merge(segment, by, Long::sum);
+        bytes += by;
+    }
+
+    /** Does not wait until it is durable. */
+    void append(ByteBuffer block, long now) throws Exception {
+        var segment = current(now);
+        var end = sizes.getOrDefault(segment, 0L);
+        isLastOpen = false;
+        grown(segment, block.remaining());
+        var file = file(segment);
+        file.open();
+        try {
+            file.position(end);
+            file.writeDirect(block, false);
+        } finally {
+            file.close();
+        }
+        isLastOpen = true;
+    }
+
+    private long current(long now) {
+        var last = sizes.lastEntry();
+        if (last == null) {
+            return now;
+        }
+        return isLastOpen && last.getValue() < BYTES && now < endOf(last.getKey())
+                ? last.getKey()
+                : Math.max(now, last.getKey() + 1);
+    }
+
+    /** A quiet queue would never fill one, and its events never go. */
+    private long endOf(long segment) {
+        return segment + settings.retention().toMillis() / 8;
+    }
+
+    /** Deletes what is too old or too much. */
+    void trim(long now) throws Exception {
+        while (!sizes.isEmpty()
+                && (bytes > settings.diskMax()
+                        || endOf(sizes.firstKey()) + settings.retention().toMillis() < now)) {
+            deleteOldest();
+        }
+    }
+
+    void deleteOldest() throws Exception {
+        var oldest = sizes.firstEntry();
+        if (oldest != null) {
+            file(oldest.getKey()).delete();
+            sizes.remove(oldest.getKey());
+            bytes -= oldest.getValue();
+        }
+    }
+
+    /** Shows the search the next segment that it needs; false if there is none. */
+    boolean showNext(TraceSearch search) throws Exception {
+        long begunBefore = Objects.requireNonNullElse(sizes.lowerKey(search.from()), 0L);
+        var segment = sizes.ceilingEntry(Math.max(begunBefore, search.nextSegment()));
+        if (segment == null) {
+            return false;
+        }
+        var content = ByteBuffer.allocate(Math.toIntExact(segment.getValue()));
+        var file = file(segment.getKey());
+        file.open();
+        try {
+            file.read(content);
+        } finally {
+            file.close();
+        }
+        search.read(segment.getKey(), content);
+        return true;
+    }
+
+    private SequentialFile file(long segment) {
+        return files.createSequentialFile(segment + "." + EXTENSION);
+    }
+}

@@ -1,0 +1,13 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.trace;
+
+/** The queue or the topic that has a trace; one of each may have the same name. */
+public record Destination(String name, boolean isTopic) {
+    public static Destination queue(String name) {
+        return new Destination(name, false);
+    }
+
+    public static Destination topic(String name) {
+        return new Destination(name, true);
+    }
+}

@@ -1,0 +1,101 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.trace;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Gathers the answer to one query from segments, the oldest first. */
+public final class TraceSearch {
+    /** So that an answer comes in a second or two, however rare its events are. */
+    private static final int SEGMENTS_MAX = 64;
+
+    private static final String ID_OF_REWINDS =
+            Long.toString(TracedMessage.allSince(0).id());
+
+    private final Destination destination;
+    private final TraceQuery query;
+    private final List<TraceEvent> found = new ArrayList<>();
+    private TraceCursor next;
+    private long produced;
+    private long dropped;
+    private int segments;
+
+    public TraceSearch(Destination destination, TraceQuery query) {
+        this.destination = destination;
+        this.query = query;
+        this.next = query.cursor();
+        this.produced = next.produced();
+    }
+
+    /** No segment of a smaller number is needed any more. */
+    public long nextSegment() {
+        return next.segment();
+    }
+
+    /** No event before this time is needed. */
+    public long from() {
+        return query.from();
+    }
+
+    /** Whether the rest is left to another query. */
+    public boolean isFull() {
+        return found.size() >= query.eventsMax() || segments >= SEGMENTS_MAX;
+    }
+
+    /** Looks at the segment of this number, until the answer is full. */
+    public void read(long segment, ByteBuffer bytes) throws IOException {
+        var passed = segment == next.segment() ? next.passed() : 0;
+        var before = 0L;
+        for (var block : TraceBlock.allOf(bytes)) {
+            if (before + block.count() > passed && block.overlaps(query.from(), query.to())) {
+                var seen = read(block, (int) Math.max(0, passed - before));
+                if (isFull()) {
+                    next = new TraceCursor(segment, before + seen, produced);
+                    return;
+                }
+            }
+            before += block.count();
+        }
+        segments++;
+        next = new TraceCursor(segment + 1, 0, produced);
+    }
+
+    /** Answers how many of its events have been looked at. */
+    private int read(TraceBlock block, int passed) throws IOException {
+        dropped += passed == 0 ? block.dropped() : 0;
+        var id = query.messageId();
+        if (!block.mayName(destination.name())
+                || !(id.isEmpty() || block.mayName(id) || block.mayName(ID_OF_REWINDS))) {
+            return block.count();
+        }
+        var events = block.events().listIterator(passed);
+        while (events.hasNext() && !isFull()) {
+            var event = events.next();
+            if (matches(event)) {
+                found.add(event);
+                produced = Math.max(produced, event.message().produced());
+            }
+        }
+        return events.nextIndex();
+    }
+
+    private boolean matches(TraceEvent event) {
+        if (!event.destination().equals(destination) || event.time() < query.from() || event.time() > query.to()) {
+            return false;
+        }
+        if (query.messageId().isEmpty()) {
+            return true;
+        }
+        return event.stage() == Stage.REWOUND
+                ? event.message().produced() <= produced
+                : event.message().isCalled(query.messageId());
+    }
+
+    /** The answer, when it is full or there is no segment left. */
+    public TracePage page() {
+        return new TracePage(List.copyOf(found), dropped, isFull() ? Optional.of(next) : Optional.empty());
+    }
+}

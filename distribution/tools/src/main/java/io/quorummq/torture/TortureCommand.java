@@ -79,14 +79,6 @@ public final class TortureCommand implements Callable<Integer> {
             description = "no fault leaves broken for longer what it could mend (default: 10)")
     private int longest;
 
-    @Option(
-            names = "--warm-up",
-            paramLabel = "SECONDS",
-            defaultValue = "0",
-            description =
-                    "load before the first fault, while the nodes compile their fastest code: for high rates (default: none)")
-    private int warmUp;
-
     @Option(names = "--pairs", description = "every third fault meets a lossy network or a slow disk of the leader")
     private boolean pairs;
 
@@ -170,7 +162,6 @@ public final class TortureCommand implements Callable<Integer> {
         require("--minutes", minutes == null ? 1 : minutes, 1, 7 * 24 * 60);
         require("--rounds", rounds, 1, 100_000);
         require("--longest", longest, 1, 3600);
-        require("--warm-up", warmUp, 0, 3600);
         require("--rate", rate, 1, RATE_MAX);
         require("--message-size", messageSize, BODY_MIN, BODY_MAX);
         require("--election-timeout", electionTimeout, 100, 60_000);
@@ -183,7 +174,6 @@ public final class TortureCommand implements Callable<Integer> {
                 faults(out),
                 minutes == null ? Duration.ZERO : Duration.ofMinutes(minutes),
                 rounds,
-                Duration.ofSeconds(warmUp),
                 pairs,
                 rate,
                 outlets,

@@ -96,7 +96,7 @@ public final class TortureRun {
     private ClusterSettings clusterSettings() {
         return ClusterSettings.plain(Installation.ofThisProcess(), settings.directory())
                 .withNeeds(needs())
-                .withJavaOptions("-Xmx" + settings.heap() + (settings.warmUp().isZero() ? SHORT_LIVED : ""))
+                .withJavaOptions("-Xmx" + settings.heap() + SHORT_LIVED)
                 .withProperties(Map.of(
                         "quorummq.raft.election.timeout.millis",
                         Integer.toString(settings.electionTimeoutMillis()),
@@ -134,7 +134,7 @@ public final class TortureRun {
         var history = new History(nanoTime);
         try (var load = load(cluster, history, loadSettings().withDelaysTo(1))) {
             load.start();
-            Pause.real().of(WARM_UP.plus(settings.warmUp()));
+            Pause.real().of(WARM_UP);
             load.stopSending();
             load.drain(DRAIN_MAX);
         }
@@ -160,7 +160,7 @@ public final class TortureRun {
                 load.keepForRewind();
             }
             load.start();
-            Pause.real().of(BEGINNING.plus(settings.warmUp().dividedBy(10))); // these clients are new ones
+            Pause.real().of(BEGINNING);
             var before = load.messages();
             Pause.real().of(WARM_UP);
             tell("%d messages a second are acknowledged".formatted((load.messages() - before) / WARM_UP.toSeconds()));

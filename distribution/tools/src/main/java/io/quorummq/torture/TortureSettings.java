@@ -15,7 +15,6 @@ import java.util.List;
  * @param faults those that strike, each once in every round
  * @param time no fault begins after this time; zero for as many rounds as named
  * @param rounds how often each fault strikes, where no time is named
- * @param warmUp how long the load runs before the first fault, on nodes that compile as in production; zero for a few seconds
  * @param pairs whether every third time two faults strike together
  * @param messagesPerSecond what is sent over all protocols together
  * @param outlets what is sent to
@@ -29,7 +28,6 @@ record TortureSettings(
         List<Fault> faults,
         Duration time,
         int rounds,
-        Duration warmUp,
         boolean pairs,
         int messagesPerSecond,
         Outlets outlets,

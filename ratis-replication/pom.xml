@@ -112,6 +112,7 @@
                 <include>io/quorummq/core/artemis/GateTroubleTest.java</include>
                 <include>io/quorummq/core/artemis/JmsContractTest.java</include>
                 <include>io/quorummq/core/artemis/LeaseTest.java</include>
+                <include>io/quorummq/core/artemis/MoveTest.java</include>
                 <include>io/quorummq/core/artemis/NewQueueTest.java</include>
                 <include>io/quorummq/core/artemis/RestartTest.java</include>
                 <include>io/quorummq/core/artemis/RewindModelTest.java</include>

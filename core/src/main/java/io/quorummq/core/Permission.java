@@ -6,6 +6,8 @@ public enum Permission {
     SEND,
     /** Deleting messages as well. */
     RECEIVE,
+    /** Reading messages that stay. */
+    BROWSE,
     CREATE,
     /** Its attributes. */
     CHANGE,

@@ -12,7 +12,11 @@ import org.junit.jupiter.api.Test;
 final class RulesArchitectureTest {
     @Test
     void theRulesOfQueuesKnowTopicsAndCoresOwnValuesAlone() {
-        requireOnly("io.quorummq.core.queue", "io.quorummq.core.topic", "io.quorummq.core.trace");
+        requireOnly(
+                "io.quorummq.core.queue",
+                "io.quorummq.core.topic",
+                "io.quorummq.core.trace",
+                "io.quorummq.core.management");
     }
 
     @Test

@@ -79,8 +79,13 @@ public final class TestNode implements AutoCloseable, InstantSource {
 
     /** A client of its HTTP API, to be closed. */
     public CmqClient cmq() {
+        return cmq(CREDENTIAL);
+    }
+
+    /** The same for another caller. */
+    public CmqClient cmq(Credential caller) {
         return new CmqClient(
-                URI.create("http://127.0.0.1:" + port(Port.CMQ)), CREDENTIAL, CmqClientSettings.DEFAULT, this, random);
+                URI.create("http://127.0.0.1:" + port(Port.CMQ)), caller, CmqClientSettings.DEFAULT, this, random);
     }
 
     public int port(Port port) {

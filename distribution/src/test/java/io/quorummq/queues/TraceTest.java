@@ -30,7 +30,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Collectors;
 import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
 import org.apache.qpid.jms.JmsConnectionFactory;
 import org.junit.jupiter.api.AfterAll;
@@ -319,13 +318,6 @@ final class TraceTest {
     }
 
     private CmqReply call(String request) {
-        var words = List.of(request.split(" "));
-        return cmq.call(
-                        words.get(0),
-                        words.stream()
-                                .skip(1)
-                                .map(word -> word.split("=", 2))
-                                .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1])))
-                .join();
+        return new RequestLine(request).by(cmq);
     }
 }

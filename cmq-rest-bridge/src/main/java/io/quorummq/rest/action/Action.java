@@ -33,6 +33,11 @@ public interface Action {
         return false;
     }
 
+    /** Whether the log says who did it: what deletes or moves messages that the caller has not received. */
+    default boolean isAudited() {
+        return false;
+    }
+
     /** What the caller is told when this action fails for a reason that is not theirs. */
     default CmqError failure() {
         return CmqError.INTERNAL_ERROR;

@@ -2,6 +2,22 @@
 package io.quorummq.rest.action;
 
 import io.quorummq.core.CmqError;
+import io.quorummq.rest.action.management.BrowseMessages;
+import io.quorummq.rest.action.management.CancelMove;
+import io.quorummq.rest.action.management.DeclareQueue;
+import io.quorummq.rest.action.management.DeclareTopic;
+import io.quorummq.rest.action.management.DescribeConnections;
+import io.quorummq.rest.action.management.DescribeConsumers;
+import io.quorummq.rest.action.management.DescribeDeadLetters;
+import io.quorummq.rest.action.management.DescribeMoves;
+import io.quorummq.rest.action.management.DescribeOverview;
+import io.quorummq.rest.action.management.DescribeQueues;
+import io.quorummq.rest.action.management.DescribeTopics;
+import io.quorummq.rest.action.management.DiscardMessages;
+import io.quorummq.rest.action.management.MoveMessages;
+import io.quorummq.rest.action.management.PurgeQueue;
+import io.quorummq.rest.action.management.PutMessage;
+import io.quorummq.rest.action.management.RemoveQueue;
 import io.quorummq.rest.action.message.BatchDeleteMessage;
 import io.quorummq.rest.action.message.BatchReceiveMessage;
 import io.quorummq.rest.action.message.BatchSendMessage;
@@ -78,7 +94,23 @@ public final class Actions {
                 new GetSubscriptionAttributes(),
                 new SetSubscriptionAttributes(),
                 new ClearSubscriptionFilterTags(),
-                new Unsubscribe());
+                new Unsubscribe(),
+                new DescribeOverview(),
+                new DescribeQueues(),
+                new DescribeTopics(),
+                new DescribeConsumers(),
+                new DescribeConnections(),
+                new DescribeDeadLetters(),
+                new BrowseMessages(),
+                new MoveMessages(),
+                new DiscardMessages(),
+                new DescribeMoves(),
+                new CancelMove(),
+                new PurgeQueue(),
+                new PutMessage(),
+                new DeclareQueue(),
+                new DeclareTopic(),
+                new RemoveQueue());
         byName =
                 all.stream().collect(Collectors.toUnmodifiableMap(action -> lower(action.name()), Function.identity()));
     }

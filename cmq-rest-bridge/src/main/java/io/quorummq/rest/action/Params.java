@@ -85,6 +85,15 @@ public final class Params {
         return OptionalInt.of((int) number);
     }
 
+    /** One of these words, the first if none is given (else 4000/10350). */
+    public String oneOf(String name, String... words) {
+        var word = text(name).orElse(words[0]);
+        if (!List.of(words).contains(word)) {
+            throw CmqError.OUT_OF_RANGE.because(name, word, String.join(", ", words));
+        }
+        return word;
+    }
+
     /** 1 for on and 0 for off, if given; SDKs also write true and false (else 4000/10360). */
     public OptionalInt flag(String name) {
         return text(name).stream()

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.rest.request;
 
+import io.quorummq.core.Audit;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.CmqException;
 import io.quorummq.core.queue.Broker;
@@ -98,6 +99,11 @@ final class ActionExecutor {
 
         private void end(@Nullable Reply performed, @Nullable Throwable failure) {
             var cause = unwrapped(failure);
+            if (action != null && action.isAudited() && !(cause instanceof CmqException)) {
+                Audit.log(
+                        account(),
+                        action.name() + (performed == null ? ", with unknown outcome, " : " ") + request.words());
+            }
             if (performed != null) {
                 var didNothing = onlyReads() || performed.outcome() == CmqError.DELETE_FAILED;
                 if (didNothing && !stillLeads()) {

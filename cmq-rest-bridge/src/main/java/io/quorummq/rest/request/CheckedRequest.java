@@ -10,9 +10,11 @@ import java.io.UncheckedIOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * A request whose signature was checked where it came in, with all that its action and its answer need: this is what one
@@ -37,6 +39,18 @@ public record CheckedRequest(
     /** The id of the credential that it came with. */
     String account() {
         return parameters.getOrDefault("SecretId", "");
+    }
+
+    /** The action's own parameters, which alone begin in lower case; names first, since a log cuts long lines. */
+    String words() {
+        return parameters.entrySet().stream()
+                .filter(parameter -> !parameter.getKey().isEmpty()
+                        && Character.isLowerCase(parameter.getKey().charAt(0)))
+                .sorted(Comparator.comparing((Map.Entry<String, String> parameter) ->
+                                !parameter.getKey().matches("(queue|topic|subscription)Name|targetQueue"))
+                        .thenComparing(Map.Entry::getKey))
+                .map(parameter -> parameter.getKey() + "=" + parameter.getValue())
+                .collect(Collectors.joining(" "));
     }
 
     CheckedRequest afterWaiting(Duration time) {

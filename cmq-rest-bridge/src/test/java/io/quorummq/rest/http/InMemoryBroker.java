@@ -2,6 +2,8 @@
 package io.quorummq.rest.http;
 
 import io.quorummq.core.CmqError;
+import io.quorummq.core.management.Inventory;
+import io.quorummq.core.management.Management;
 import io.quorummq.core.message.DeduplicationId;
 import io.quorummq.core.message.Delivery;
 import io.quorummq.core.message.MessageId;
@@ -408,5 +410,15 @@ final class InMemoryBroker implements Broker {
     @Override
     public Traces traces() {
         return (destination, query) -> CompletableFuture.failedStage(new UnsupportedOperationException());
+    }
+
+    @Override
+    public Management management(String account) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public Inventory inventory(String account) {
+        throw new UnsupportedOperationException();
     }
 }

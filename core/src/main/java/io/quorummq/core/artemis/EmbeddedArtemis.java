@@ -14,6 +14,7 @@ import io.quorummq.core.artemis.catalog.Spellings;
 import io.quorummq.core.artemis.consumer.BrowserRules;
 import io.quorummq.core.artemis.consumer.Refusals;
 import io.quorummq.core.artemis.delay.DelayEngine;
+import io.quorummq.core.artemis.management.ManagementEngine;
 import io.quorummq.core.artemis.message.BodySize;
 import io.quorummq.core.artemis.part.EnginePart;
 import io.quorummq.core.artemis.push.PushQueues;
@@ -21,6 +22,7 @@ import io.quorummq.core.artemis.queue.DelayTargets;
 import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.rewind.RewindEngine;
 import io.quorummq.core.artemis.security.AcceptorSecurity;
+import io.quorummq.core.artemis.security.CallerPermissions;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.artemis.security.OpenConnections;
 import io.quorummq.core.artemis.security.Permissions;
@@ -107,6 +109,12 @@ public final class EmbeddedArtemis implements AutoCloseable {
                 new DelayEngine(server, new DelayTargets(context), settings.delayedBytesMax(), context.clock()),
                 topics,
                 new PushQueues(server, context, settings.pushedBytesMax(), settings.ageScan()),
+                new ManagementEngine(
+                        server,
+                        context,
+                        new CallerPermissions(server, security),
+                        settings.sendLimits(),
+                        System::nanoTime),
                 new AgeScan(server, queues, settings.ageScan()));
     }
 

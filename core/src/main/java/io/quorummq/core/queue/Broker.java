@@ -2,6 +2,8 @@
 package io.quorummq.core.queue;
 
 import io.quorummq.core.Permission;
+import io.quorummq.core.management.Inventory;
+import io.quorummq.core.management.Management;
 import io.quorummq.core.message.DeduplicationId;
 import io.quorummq.core.message.Delivery;
 import io.quorummq.core.message.MessageId;
@@ -31,6 +33,12 @@ public interface Broker {
 
     /** What became of their messages. */
     Traces traces();
+
+    /** The queues and topics of every name, as the credential of this id may see them; all for an empty one. */
+    Inventory inventory(String account);
+
+    /** The same, to work on them. */
+    Management management(String account);
 
     /** Every durable queue that CMQ callers may see, ordered by name without regard to case. */
     List<QueueRecord> queues();

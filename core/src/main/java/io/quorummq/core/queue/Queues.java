@@ -5,6 +5,8 @@ import io.quorummq.core.CmqError;
 import io.quorummq.core.Limits;
 import io.quorummq.core.Page;
 import io.quorummq.core.Permission;
+import io.quorummq.core.management.Inventory;
+import io.quorummq.core.management.Management;
 import io.quorummq.core.message.QueueName;
 import io.quorummq.core.topic.Account;
 import io.quorummq.core.topic.Subscription;
@@ -90,6 +92,26 @@ public final class Queues {
     public CompletionStage<TracePage> trace(TopicName name, TraceQuery query) {
         return broker().traces()
                 .find(Destination.topic(topics().getToReceive(name).name().value()), query);
+    }
+
+    /** The queues and topics of every name, as the same caller may see them. */
+    public Inventory inventory() {
+        return broker().inventory(account.orElse(""));
+    }
+
+    /** The same, to work on them. */
+    public Management management() {
+        return broker().management(account.orElse(""));
+    }
+
+    /** Deletes a queue of any name; one that CMQ knows as {@link #delete} does. */
+    public CompletionStage<Void> remove(String name) {
+        var known = Optional.of(name)
+                .filter(QueueName::isValid)
+                .map(QueueName::new)
+                .flatMap(broker()::find)
+                .filter(queue -> queue.name().value().equals(name));
+        return known.isPresent() ? delete(known.get().name()) : management().remove(name);
     }
 
     /** The bounds that hold for all queues. */

@@ -3,6 +3,8 @@ package io.quorummq.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorummq.core.management.Inventory;
+import io.quorummq.core.management.Management;
 import io.quorummq.core.message.DeduplicationId;
 import io.quorummq.core.message.Delivery;
 import io.quorummq.core.message.MessageId;
@@ -135,6 +137,16 @@ final class MetricsTest {
         @Override
         public Traces traces() {
             return (destination, query) -> CompletableFuture.failedStage(new UnsupportedOperationException());
+        }
+
+        @Override
+        public Management management(String account) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public Inventory inventory(String account) {
+            return new FixedInventory(List.of());
         }
 
         @Override

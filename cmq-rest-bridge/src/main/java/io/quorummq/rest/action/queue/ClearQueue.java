@@ -14,4 +14,9 @@ public final class ClearQueue implements Action {
     public CompletionStage<Reply> perform(Queues queues, Params params, Caller caller) {
         return queues.getExact(params.queueName("queueName")).clear().thenApply(cleared -> Reply.done());
     }
+
+    @Override
+    public boolean isAudited() {
+        return true;
+    }
 }

@@ -20,4 +20,9 @@ public final class DeleteQueue implements Action {
     public CmqError failure() {
         return CmqError.DELETE_QUEUE_FAILED;
     }
+
+    @Override
+    public boolean isAudited() {
+        return true;
+    }
 }

@@ -30,4 +30,9 @@ public final class RewindQueue implements Action {
         members.put("consumers", preview.consumers());
         return Reply.of(members);
     }
+
+    @Override
+    public boolean isAudited() {
+        return true;
+    }
 }

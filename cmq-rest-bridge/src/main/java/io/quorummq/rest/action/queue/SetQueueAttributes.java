@@ -22,4 +22,9 @@ public final class SetQueueAttributes implements Action {
     public CmqError failure() {
         return CmqError.SET_ATTRIBUTES_FAILED;
     }
+
+    @Override
+    public boolean isAudited() {
+        return true;
+    }
 }

@@ -16,4 +16,9 @@ public final class Unsubscribe implements Action {
                 .unsubscribe(params.topicName(), params.subscriptionName())
                 .thenApply(ended -> Reply.done());
     }
+
+    @Override
+    public boolean isAudited() {
+        return true;
+    }
 }

@@ -14,4 +14,9 @@ public final class DeleteTopic implements Action {
     public CompletionStage<Reply> perform(Queues queues, Params params, Caller caller) {
         return queues.topics().delete(params.topicName()).thenApply(deleted -> Reply.done());
     }
+
+    @Override
+    public boolean isAudited() {
+        return true;
+    }
 }

@@ -9,6 +9,7 @@ import io.quorummq.core.artemis.catalog.QueueRecords;
 import io.quorummq.core.artemis.catalog.Spellings;
 import io.quorummq.core.artemis.commit.HeldAnswers;
 import io.quorummq.core.artemis.commit.RepeatedSends;
+import io.quorummq.core.artemis.management.ManagementEngine;
 import io.quorummq.core.artemis.message.MessageMapper;
 import io.quorummq.core.artemis.part.QueueAddress;
 import io.quorummq.core.artemis.queue.EngineContext;
@@ -21,6 +22,8 @@ import io.quorummq.core.artemis.storage.Operation;
 import io.quorummq.core.artemis.topic.ArtemisTopics;
 import io.quorummq.core.artemis.topic.TopicEngine;
 import io.quorummq.core.artemis.trace.TraceEngine;
+import io.quorummq.core.management.Inventory;
+import io.quorummq.core.management.Management;
 import io.quorummq.core.message.DeduplicationId;
 import io.quorummq.core.message.Delivery;
 import io.quorummq.core.message.MessageId;
@@ -47,6 +50,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.MessageReference;
+import org.apache.activemq.artemis.core.server.Queue;
 
 /** The CMQ rules' broker, on the queues of an embedded Artemis server. */
 public final class ArtemisBroker implements Broker {
@@ -95,6 +99,16 @@ public final class ArtemisBroker implements Broker {
     @Override
     public Traces traces() {
         return traces;
+    }
+
+    @Override
+    public Inventory inventory(String account) {
+        return context.part(ManagementEngine.class).inventory(account, topics);
+    }
+
+    @Override
+    public Management management(String account) {
+        return context.part(ManagementEngine.class).management(account, control, this::deleteAll);
     }
 
     @Override
@@ -174,11 +188,7 @@ public final class ArtemisBroker implements Broker {
     @Override
     public CompletionStage<Void> delete(QueueRecord queue) {
         return control.call(() -> {
-            var use = new DeletionRules(server).useOf(gate(queue.name()));
-            if (use.isPresent()) {
-                throw CmqError.DEAD_LETTER_TARGET_IN_USE.because(
-                        "queueName", queue.name(), "a queue that is not the " + use.get() + " of broker.xml");
-            }
+            new DeletionRules(server).requireUnused(gate(queue.name()));
             server.destroyQueue(QueueAddress.of(queue.name()), null, false, true, true);
             return null;
         });
@@ -189,12 +199,14 @@ public final class ArtemisBroker implements Broker {
         return control.call(() -> gate(queue.name())).thenCompose(this::deleteAll);
     }
 
-    private CompletionStage<Void> deleteAll(GateQueue gate) {
+    private CompletionStage<Void> deleteAll(Queue queue) {
         try (var operation = new Operation(server)) {
             // first: a repeated send must not be told of a message that is gone
-            repeatedSends.ids(gate.getAddress()).clear();
-            gate.deleteAllReferences();
-            return operation.whenDurable(gate).thenAccept(cleared -> {});
+            if (queue.getName().equals(queue.getAddress())) {
+                repeatedSends.ids(queue.getAddress()).clear();
+            }
+            queue.deleteAllReferences();
+            return operation.whenDurable(queue).thenAccept(cleared -> {});
         } catch (Exception e) {
             return CompletableFuture.failedFuture(e);
         }

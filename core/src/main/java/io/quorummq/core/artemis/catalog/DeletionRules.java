@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.catalog;
 
+import io.quorummq.core.CmqError;
 import java.util.Optional;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.ActiveMQExceptionType;
@@ -49,6 +50,14 @@ public final class DeletionRules implements ActiveMQServerQueuePlugin, ActiveMQS
                     "queue " + queue.getName() + " cannot be deleted while it is the " + use.get() + " of broker.xml",
                     ActiveMQExceptionType.ILLEGAL_STATE);
         }
+    }
+
+    /** Refuses a CMQ caller, with 4000/10750, a queue that broker.xml needs. */
+    public void requireUnused(Queue queue) {
+        useOf(queue).ifPresent(use -> {
+            throw CmqError.DEAD_LETTER_TARGET_IN_USE.because(
+                    "queueName", queue.getName(), "a queue that is not the " + use + " of broker.xml");
+        });
     }
 
     /** Refuses a queue that somebody takes for a subscription, by its name. */

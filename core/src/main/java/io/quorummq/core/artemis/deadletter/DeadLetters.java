@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.deadletter;
 
+import io.quorummq.core.artemis.message.DeadLetterHistory;
 import io.quorummq.core.artemis.message.MessageMapper;
 import io.quorummq.core.artemis.storage.EnginePagingStore;
-import io.quorummq.core.artemis.trace.Traced;
-import io.quorummq.core.trace.Stage;
+import io.quorummq.core.message.DeadLetter;
+import io.quorummq.core.message.DeadLetterEvent;
 import java.time.InstantSource;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
@@ -79,6 +80,11 @@ public final class DeadLetters {
             return false;
         }
         var copy = ref.getMessage().copy(storage.generateID(), true);
+        DeadLetterHistory.add(
+                ref.getMessage(),
+                copy,
+                new DeadLetterEvent(
+                        clock.millis(), new DeadLetter(from.getName().toString(), reason), ref.getDeliveryCount()));
         copy.setAddress(target);
         copy.referenceOriginalMessage(ref.getMessage(), from.getName());
         copy.setExpiration(0);
@@ -107,8 +113,8 @@ public final class DeadLetters {
                     status);
             return false;
         }
-        if (from instanceof Traced traced) {
-            traced.trace().leavesAs(ref, Stage.DEAD_LETTERED, "to " + target + ": " + reason);
+        if (from instanceof DeadLetterSource source) {
+            source.givesUp(ref, "to " + target + ": " + reason);
         }
         from.acknowledge(tx, ref, AckReason.KILLED, null, delivering);
         tx.commit();

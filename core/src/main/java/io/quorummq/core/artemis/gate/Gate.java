@@ -6,9 +6,16 @@ import io.quorummq.core.artemis.storage.EnginePagingStore;
 import io.quorummq.core.thread.Alarm;
 import io.quorummq.core.visibility.VisibilityTable;
 import java.time.InstantSource;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.activemq.artemis.core.paging.cursor.PagedReference;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.Queue;
+import org.apache.activemq.artemis.core.transaction.Transaction;
+import org.apache.activemq.artemis.core.transaction.TransactionOperationAbstract;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps messages of one queue back until their time on the cluster's clock. The end of a lease, of a delay and of a redelivery delay
@@ -26,6 +33,9 @@ public final class Gate {
     private final PlaceJournal places;
     private final InstantSource clock;
     private final Alarm alarm;
+
+    /** Messages that are being acknowledged though the queue has not read them; null until the first. */
+    private volatile @Nullable Set<Long> takenUnread;
 
     /** @param alarm has the queue look for messages that may be seen */
     public Gate(
@@ -58,11 +68,32 @@ public final class Gate {
         return clock.millis();
     }
 
-    /** Whether the message was consumed already, but is read once more, from a page that is gone. */
+    /** Whether the message was consumed already, but is read once more, from a page that is gone or past who took it there. */
     public boolean isDeleted(MessageReference ref) {
         return ref instanceof PagedReference paged
                 && queue.getPagingStore() instanceof EnginePagingStore pages
-                && pages.isDeleted(paged);
+                && (pages.isDeleted(paged) || wasTakenUnread(paged));
+    }
+
+    /** The queue's reader sets aside what it met before its commit, and brings that later without another look at the page. */
+    private boolean wasTakenUnread(PagedReference ref) {
+        var taken = takenUnread;
+        return taken != null
+                && (taken.contains(ref.getMessageID())
+                        || queue.getPageSubscription().isAcked(ref.getPagedMessage()));
+    }
+
+    /** The transaction has acknowledged these messages where they lie on their pages; on the thread that reads those. */
+    public void takeUnread(Transaction tx, List<Long> ids) {
+        Set<Long> taken = Objects.requireNonNullElseGet(takenUnread, ConcurrentHashMap::newKeySet);
+        taken.addAll(ids);
+        takenUnread = taken;
+        tx.addOperation(new TransactionOperationAbstract() {
+            @Override
+            public void afterCommit(Transaction committed) {
+                ids.forEach(taken::remove);
+            }
+        });
     }
 
     /**

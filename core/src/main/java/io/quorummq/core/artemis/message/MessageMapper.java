@@ -12,6 +12,7 @@ import java.time.Instant;
 import java.util.Date;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.apache.activemq.artemis.api.core.ActiveMQPropertyConversionException;
 import org.apache.activemq.artemis.api.core.Message;
@@ -20,6 +21,7 @@ import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPStandardMessage;
 import org.apache.activemq.artemis.reader.MessageUtil;
+import org.apache.activemq.artemis.utils.UUID;
 import org.apache.qpid.proton.amqp.Symbol;
 import org.apache.qpid.proton.amqp.UnsignedLong;
 import org.apache.qpid.proton.amqp.messaging.AmqpValue;
@@ -40,8 +42,9 @@ public final class MessageMapper {
             SimpleString.of(MessageUtil.CONNECTION_ID_PROPERTY_NAME + "_QMQ_MESSAGE_ID");
 
     /** Beside Artemis' {@code _AMQ_ORIG_QUEUE}; AMQP receivers see both as annotations that begin with {@code x-opt-}. */
-    private static final SimpleString DEAD_LETTER_REASON = SimpleString.of("_AMQ_DEAD_LETTER_REASON");
+    static final SimpleString DEAD_LETTER_REASON = SimpleString.of("_AMQ_DEAD_LETTER_REASON");
 
+    private static final SimpleString OPENWIRE_ID = SimpleString.of("__HDR_MESSAGE_ID");
     private static final Symbol DELIVERY_TIME = Symbol.valueOf("x-opt-delivery-time");
     private static final Symbol JMS_TYPE = Symbol.valueOf("x-opt-jms-msg-type");
     private static final byte JMS_TEXT = 5;
@@ -118,6 +121,18 @@ public final class MessageMapper {
         }
         var ids = ByteBuffer.wrap(noted);
         return ids.getLong() == id ? new MessageId(ids.getLong()) : new MessageId(id);
+    }
+
+    /** The id that the client which sent the message shows; may be empty. */
+    public static String sentId(Message message) {
+        if (message.getObjectProperty(OPENWIRE_ID) instanceof SimpleString id) {
+            return id.toString();
+        }
+        var id = message.getUserID();
+        if (id instanceof UUID) {
+            return "ID:" + id;
+        }
+        return Objects.toString(id, "");
     }
 
     /** Notes the enqueue time by the cluster's clock; the time in a message's own header is its sender's. */

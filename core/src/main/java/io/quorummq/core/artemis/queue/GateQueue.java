@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.queue;
 
 import io.quorummq.core.artemis.commit.XaBranches;
 import io.quorummq.core.artemis.convert.Attempts;
+import io.quorummq.core.artemis.deadletter.DeadLetterSource;
 import io.quorummq.core.artemis.deadletter.DeadLetters;
 import io.quorummq.core.artemis.deadletter.QueueRules;
 import io.quorummq.core.artemis.delay.DelayEngine;
@@ -15,7 +16,6 @@ import io.quorummq.core.artemis.trace.QueueTrace;
 import io.quorummq.core.artemis.trace.TraceEngine;
 import io.quorummq.core.artemis.trace.Traced;
 import io.quorummq.core.thread.Alarm;
-import io.quorummq.core.trace.Stage;
 import io.quorummq.core.visibility.Lease;
 import io.quorummq.core.visibility.VisibilityTable;
 import java.util.ArrayList;
@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Messages under a lease are not in delivery as Artemis understands it, so that they do not stop the reading of pages.
  */
-public final class GateQueue extends QueueImpl implements Traced {
+public final class GateQueue extends QueueImpl implements Traced, DeadLetterSource {
     private final ActiveMQServer server;
     private final VisibilityTable<MessageReference> table;
     private final QueueRules rules = new QueueRules();
@@ -323,13 +323,18 @@ public final class GateQueue extends QueueImpl implements Traced {
             return purge.endIfCleared(ref, true) || redelivery.reject(ref);
         }
         redelivery.requireDeadLetters(ref);
-        trace.leavesAs(ref, Stage.DEAD_LETTERED, "by an administrator");
+        givesUp(ref, "by an administrator");
         return super.sendToDeadLetterAddress(tx, ref);
+    }
+
+    @Override
+    public void givesUp(MessageReference ref, String detail) {
+        removals.noteDeadLetter(ref, detail);
     }
 
     /** To the queue that Artemis makes for the dead letters of this one alone. */
     boolean sendToOwnDeadLetterQueue(MessageReference ref) throws Exception {
-        trace.leavesAs(ref, Stage.DEAD_LETTERED, Redelivery.reason(ref));
+        givesUp(ref, Redelivery.reason(ref));
         return super.sendToDeadLetterAddress(null, ref);
     }
 

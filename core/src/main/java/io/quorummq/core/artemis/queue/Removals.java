@@ -3,11 +3,13 @@ package io.quorummq.core.artemis.queue;
 
 import io.quorummq.core.artemis.deadletter.DeadLetters;
 import io.quorummq.core.artemis.deadletter.QueueRules;
+import io.quorummq.core.trace.Stage;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.impl.AckReason;
 import org.slf4j.Logger;
@@ -22,6 +24,7 @@ public final class Removals {
     private final GateQueue queue;
     private final QueueRules rules;
     private final DeadLetters deadLetters;
+    private final AtomicLong deadLettered = new AtomicLong();
 
     Removals(GateQueue queue, QueueRules rules, DeadLetters deadLetters) {
         this.queue = queue;
@@ -43,6 +46,16 @@ public final class Removals {
         if (!leaving.isEmpty()) {
             queue.take(leaving::contains, leaving.size(), false).forEach(gate::holdIfItLeaves);
         }
+    }
+
+    void noteDeadLetter(MessageReference ref, String detail) {
+        deadLettered.incrementAndGet();
+        queue.trace().leavesAs(ref, Stage.DEAD_LETTERED, detail);
+    }
+
+    /** How many dead letters the queue has had since it was loaded, for whatever reason. */
+    public long deadLettered() {
+        return deadLettered.get();
     }
 
     /** Looks for messages that grew too old, on the queue's own thread. */

@@ -27,10 +27,19 @@ public final class CallerPermissions {
         return lacking;
     }
 
+    /** Whether the credential of this id may manage the whole broker. */
+    public boolean mayManage(String account) {
+        return security.lacking(account, server.getConfiguration().getManagementAddress(), CheckType.MANAGE)
+                .isEmpty();
+    }
+
     private Optional<String> looked(String account, Permission permission, SimpleString address) {
         return switch (permission) {
             case SEND -> security.lacking(account, address, CheckType.SEND);
             case RECEIVE -> security.lacking(account, address, CheckType.CONSUME);
+            case BROWSE ->
+                security.lacking(account, address, CheckType.CONSUME)
+                        .flatMap(consume -> security.lacking(account, address, CheckType.BROWSE));
             case CREATE ->
                 server.getAddressInfo(address) == null
                         ? security.lacking(account, address, CheckType.CREATE_DURABLE_QUEUE, CheckType.CREATE_ADDRESS)

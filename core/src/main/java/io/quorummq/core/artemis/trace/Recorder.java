@@ -17,12 +17,11 @@ import org.apache.activemq.artemis.core.io.IOCallback;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.core.transaction.TransactionOperationAbstract;
-import org.apache.activemq.artemis.utils.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** Makes events, and records each once what it tells of is durable. */
 final class Recorder {
-    private static final SimpleString OPENWIRE_ID = SimpleString.of("__HDR_MESSAGE_ID");
+
     private static final SimpleString TRACE_PARENT = SimpleString.of("traceparent");
 
     private final ActiveMQServer server;
@@ -48,24 +47,12 @@ final class Recorder {
         try {
             return new TracedMessage(
                     id,
-                    sentId(message),
+                    MessageMapper.sentId(message),
                     MessageMapper.producedMillis(message),
                     Objects.toString(message.getObjectProperty(TRACE_PARENT), ""));
         } catch (RuntimeException unreadable) {
             return new TracedMessage(id, "", 0, "");
         }
-    }
-
-    /** As the client that sent it shows it. */
-    private static String sentId(Message message) {
-        if (message.getObjectProperty(OPENWIRE_ID) instanceof SimpleString id) {
-            return id.toString();
-        }
-        var id = message.getUserID();
-        if (id instanceof UUID) {
-            return "ID:" + id;
-        }
-        return Objects.toString(id, "");
     }
 
     /** The message is about to be stored. */

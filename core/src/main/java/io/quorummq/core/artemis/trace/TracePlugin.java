@@ -69,7 +69,7 @@ final class TracePlugin implements ActiveMQServerMessagePlugin {
     public void beforeMessageRoute(Message message, RoutingContext context, boolean direct, boolean rejectDuplicates) {
         var events = new ArrayList<TraceEvent>(0);
         var address = context.getAddress(message);
-        if (context.getRoutingType() != RoutingType.ANYCAST && engine.topics().isTraced(address)) {
+        if (engine.topics().isTraced(address) && isPublish(context)) {
             published(message, address, events);
         }
         for (var queues : context.getContexListing().values()) {
@@ -79,6 +79,16 @@ final class TracePlugin implements ActiveMQServerMessagePlugin {
         if (!events.isEmpty()) {
             recorder.arrives(message.getMessageID(), events);
         }
+    }
+
+    /** What the broker puts into one subscription's queue, without a look at duplicate ids, is none. */
+    private static boolean isPublish(RoutingContext context) {
+        if (context.getRoutingType() != null) {
+            return context.getRoutingType() == RoutingType.MULTICAST && context.isDuplicateDetection();
+        }
+        return context.getContexListing().values().stream()
+                .flatMap(queues -> queues.getDurableQueues().stream())
+                .noneMatch(queue -> queue.getRoutingType() == RoutingType.ANYCAST);
     }
 
     private void published(Message message, SimpleString address, List<TraceEvent> events) {

@@ -1,0 +1,75 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.rest.action.management;
+
+import io.quorummq.core.management.BrowsedMessage;
+import io.quorummq.core.management.Management.Browsing;
+import io.quorummq.core.message.DeadLetterEvent;
+import io.quorummq.core.queue.Queues;
+import io.quorummq.rest.action.Action;
+import io.quorummq.rest.action.Caller;
+import io.quorummq.rest.action.Params;
+import io.quorummq.rest.action.Reply;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+
+/** Shows messages of a queue, and leaves them as they are. */
+public final class BrowseMessages implements Action {
+    private static final int OFFSET_MAX = 10_000;
+    private static final int LIMIT_DEFAULT = 20;
+    private static final int LIMIT_MAX = 100;
+    private static final int BODY_DEFAULT = 4096;
+    private static final int BODY_MAX = 65_536;
+
+    @Override
+    public CompletionStage<Reply> perform(Queues queues, Params params, Caller caller) {
+        var what = new Browsing(
+                MoveParams.selection(params),
+                params.oneOf("state", "visible", "delayed").equals("delayed"),
+                (int) params.within("offset", 0, OFFSET_MAX).orElse(0),
+                (int) params.within("limit", 1, LIMIT_MAX).orElse(LIMIT_DEFAULT),
+                (int) params.within("bodyLength", 0, BODY_MAX).orElse(BODY_DEFAULT));
+        return queues.management()
+                .browse(params.required("queueName"), what)
+                .thenApply(found -> new Members()
+                        .put(
+                                "msgList",
+                                found.messages().stream()
+                                        .map(BrowseMessages::members)
+                                        .toList())
+                        .flag("more", found.hasMore())
+                        .reply());
+    }
+
+    private static Map<String, Object> members(BrowsedMessage message) {
+        var members = new Members()
+                .put("msgId", message.id().toString())
+                .put("sentId", message.sentId())
+                .put("enqueuedMillis", message.enqueued())
+                .put("attempts", message.attempts())
+                .put("size", message.size())
+                .put("headers", message.headers())
+                .put("properties", message.properties())
+                .put("body", message.body().text())
+                .put("bodyEncoding", message.body().isBase64() ? "base64" : "text")
+                .flag("bodyCut", message.body().isCut())
+                .put(
+                        "history",
+                        message.history().stream().map(BrowseMessages::members).toList());
+        message.deadLetter().ifPresent(members::cause);
+        return members.map();
+    }
+
+    private static Map<String, Object> members(DeadLetterEvent event) {
+        return new Members()
+                .put("timeMillis", event.time())
+                .put("queueName", event.cause().sourceQueue())
+                .put("reason", event.cause().reason())
+                .put("attempts", event.attempts())
+                .map();
+    }
+
+    @Override
+    public boolean onlyReads() {
+        return true;
+    }
+}

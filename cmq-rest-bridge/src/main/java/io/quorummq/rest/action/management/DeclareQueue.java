@@ -1,0 +1,32 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.rest.action.management;
+
+import io.quorummq.core.management.QueueDefinition;
+import io.quorummq.core.queue.Queues;
+import io.quorummq.rest.action.Action;
+import io.quorummq.rest.action.Caller;
+import io.quorummq.rest.action.Params;
+import io.quorummq.rest.action.Reply;
+import java.util.concurrent.CompletionStage;
+
+/** Makes a queue or a durable subscription of any name, unless it is there. */
+public final class DeclareQueue implements Action {
+
+    @Override
+    public CompletionStage<Reply> perform(Queues queues, Params params, Caller caller) {
+        var name = params.required("queueName");
+        var isQueue = params.oneOf("kind", "queue", "subscription").equals("queue");
+        var queue = new QueueDefinition(
+                name,
+                isQueue ? params.text("address").orElse(name) : params.required("address"),
+                isQueue ? QueueDefinition.Kind.QUEUE : QueueDefinition.Kind.SUBSCRIPTION,
+                params.text("filter").orElse(""),
+                params.text("lastValueKey").orElse(""),
+                params.flag("nonDestructive").orElse(0) == 1,
+                params.flag("exclusive").orElse(0) == 1,
+                (int) params.within("maxConsumers", -1, Integer.MAX_VALUE).orElse(-1));
+        return queues.management()
+                .declare(queue)
+                .thenApply(isNew -> new Members().flag("created", isNew).reply());
+    }
+}

@@ -1,0 +1,71 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.rest.action.management;
+
+import io.quorummq.core.management.Counts;
+import io.quorummq.core.management.Inventory.QueueFigures;
+import io.quorummq.core.management.QueueDefinition;
+import io.quorummq.core.queue.Queues;
+import io.quorummq.rest.action.Action;
+import io.quorummq.rest.action.Caller;
+import io.quorummq.rest.action.Params;
+import io.quorummq.rest.action.Reply;
+import java.util.Comparator;
+import java.util.concurrent.CompletionStage;
+import java.util.function.ToLongFunction;
+
+/** Lists queues of every name with their counts. */
+public final class DescribeQueues implements Action {
+
+    @Override
+    public CompletionStage<Reply> perform(Queues queues, Params params, Caller caller) {
+        var inventory = queues.inventory();
+        var listing = Listing.of(params, inventory);
+        var measure = measure(params, listing.now());
+        var name = params.text("queueName");
+        var topic = params.text("topicName");
+        var all = inventory.queues().stream()
+                .filter(queue -> name.isEmpty() || queue.name().equals(name.get()))
+                .filter(queue -> topic.isEmpty() || isOfTopic(queue.definition(), topic.get()))
+                .sorted(Comparator.comparingLong(queue -> -measure.applyAsLong(queue.counts())))
+                .toList();
+        return listing.page("queueList", all, QueueFigures::name, DescribeQueues::members)
+                .answer();
+    }
+
+    /** The greatest come first, equal ones by name. */
+    private static ToLongFunction<Counts> measure(Params params, long now) {
+        return switch (params.oneOf("sort", "name", "messages", "oldest", "consumers", "deadLettered")) {
+            case "messages" -> Counts::messages;
+            case "oldest" -> counts -> counts.age(now);
+            case "consumers" -> Counts::consumers;
+            case "deadLettered" -> Counts::deadLettered;
+            default -> counts -> 0;
+        };
+    }
+
+    private static boolean isOfTopic(QueueDefinition queue, String topic) {
+        return queue.kind() != QueueDefinition.Kind.QUEUE && queue.address().equals(topic);
+    }
+
+    private static Members members(QueueFigures figures) {
+        var queue = figures.definition();
+        return new Members()
+                .put("queueName", queue.name())
+                .put("address", queue.address())
+                .word("kind", queue.kind())
+                .put("queueId", figures.id())
+                .flag("governed", figures.isGoverned())
+                .flag("durable", figures.isDurable())
+                .put("filter", queue.filter())
+                .put("lastValueKey", queue.lastValueKey())
+                .flag("nonDestructive", queue.isNonDestructive())
+                .flag("exclusive", queue.isExclusive())
+                .put("maxConsumers", queue.maxConsumers())
+                .counts(figures.counts());
+    }
+
+    @Override
+    public boolean onlyReads() {
+        return true;
+    }
+}

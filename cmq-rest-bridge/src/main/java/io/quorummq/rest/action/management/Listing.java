@@ -1,0 +1,43 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.rest.action.management;
+
+import io.quorummq.core.management.Inventory;
+import io.quorummq.rest.action.Params;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Function;
+
+/** Which part of a list an operator asks for. */
+record Listing(String searchWord, long offset, long limit, long now) {
+    private static final int LIMIT_DEFAULT = 50;
+    private static final int LIMIT_MAX = 1000;
+
+    static Listing of(Params params, Inventory inventory) {
+        return new Listing(
+                params.text("searchWord").orElse("").toLowerCase(Locale.ROOT),
+                params.within("offset", 0, Integer.MAX_VALUE).orElse(0),
+                params.within("limit", 1, LIMIT_MAX).orElse(LIMIT_DEFAULT),
+                inventory.now());
+    }
+
+    /** @param searched the text of an item in which the search word is looked for */
+    <T> Members page(String name, List<T> all, Function<T, String> searched, Function<T, Members> members) {
+        var matches = searchWord.isEmpty()
+                ? all
+                : all.stream()
+                        .filter(item ->
+                                searched.apply(item).toLowerCase(Locale.ROOT).contains(searchWord))
+                        .toList();
+        return new Members()
+                .put("totalCount", matches.size())
+                .put("timeMillis", now)
+                .put(
+                        name,
+                        matches.stream()
+                                .skip(offset)
+                                .limit(limit)
+                                .map(members)
+                                .map(Members::map)
+                                .toList());
+    }
+}

@@ -1,0 +1,70 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.rest.action.management;
+
+import io.quorummq.core.CmqError;
+import io.quorummq.core.management.Move;
+import io.quorummq.core.management.Selection;
+import io.quorummq.rest.action.Params;
+import java.util.stream.Collectors;
+
+/** Selections and moves as parameters of a request and as members of an answer. */
+final class MoveParams {
+    private static final int IDS_MAX = 100;
+    private static final int RATE_DEFAULT = 1000;
+    private static final int RATE_MAX = 100_000;
+
+    private MoveParams() {}
+
+    static Selection selection(Params params) {
+        var ids = params.texts("msgId");
+        if (ids.size() > IDS_MAX) {
+            throw CmqError.BATCH_SIZE.because("msgId", ids.size(), "1 to " + IDS_MAX);
+        }
+        return new Selection(
+                ids.stream().map(MoveParams::id).collect(Collectors.toSet()),
+                params.text("sourceQueue").orElse(""),
+                params.text("reason").orElse(""),
+                params.text("selector").orElse(""));
+    }
+
+    private static long id(String text) {
+        try {
+            return Long.parseLong(text);
+        } catch (NumberFormatException e) {
+            throw CmqError.WRONG_TYPE.because("msgId", text, "the number of a message");
+        }
+    }
+
+    static Move.Request request(Params params, Move.Kind kind, String target) {
+        // a script whose variable is not set would take all messages
+        params.all().keySet().stream()
+                .filter(name -> name.startsWith("msgId") && params.isEmpty(name))
+                .findAny()
+                .ifPresent(name -> {
+                    throw CmqError.WRONG_TYPE.because(name, "", "the number of a message");
+                });
+        return new Move.Request(
+                kind,
+                params.required("queueName"),
+                selection(params),
+                target,
+                params.within("maxMessages", 1, Long.MAX_VALUE).orElse(Long.MAX_VALUE),
+                (int) params.within("rate", 1, RATE_MAX).orElse(RATE_DEFAULT));
+    }
+
+    static Members members(Move move) {
+        var request = move.request();
+        return new Members()
+                .put("moveId", move.id())
+                .word("kind", request.kind())
+                .put("queueName", request.queue())
+                .put("targetQueue", request.target())
+                .put("user", move.user())
+                .put("startedMillis", move.started())
+                .put("rate", request.perSecond())
+                .word("state", move.state())
+                .put("moved", move.moved())
+                .put("skipped", move.skipped())
+                .put("problem", move.problem());
+    }
+}

@@ -1,0 +1,23 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.rest.action.management;
+
+import io.quorummq.core.queue.Queues;
+import io.quorummq.rest.action.Action;
+import io.quorummq.rest.action.Caller;
+import io.quorummq.rest.action.Params;
+import io.quorummq.rest.action.Reply;
+import java.util.concurrent.CompletionStage;
+
+/** Deletes every message of a queue of any name. */
+public final class PurgeQueue implements Action {
+
+    @Override
+    public CompletionStage<Reply> perform(Queues queues, Params params, Caller caller) {
+        return queues.management().purge(params.required("queueName")).thenApply(count -> Reply.of("msgCount", count));
+    }
+
+    @Override
+    public boolean isAudited() {
+        return true;
+    }
+}

@@ -1,0 +1,30 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.rest.action.management;
+
+import io.quorummq.core.CmqError;
+import io.quorummq.core.message.NewMessage;
+import io.quorummq.core.queue.Queues;
+import io.quorummq.rest.action.Action;
+import io.quorummq.rest.action.Caller;
+import io.quorummq.rest.action.Params;
+import io.quorummq.rest.action.Reply;
+import java.time.Duration;
+import java.util.concurrent.CompletionStage;
+
+/** Sends a text to a queue of any name. */
+public final class PutMessage implements Action {
+
+    @Override
+    public CompletionStage<Reply> perform(Queues queues, Params params, Caller caller) {
+        var message = new NewMessage(params.messageBody(), Duration.ZERO);
+        if (message.size() > queues.limits().messageBytes()) {
+            throw CmqError.MESSAGE_TOO_LARGE.because(
+                    "message bytes",
+                    message.size(),
+                    "at most " + queues.limits().messageBytes());
+        }
+        return queues.management()
+                .put(params.required("queueName"), message.body())
+                .thenApply(id -> Reply.of("msgId", id.toString()));
+    }
+}

@@ -1,0 +1,139 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.management;
+
+import io.quorummq.core.artemis.queue.GateQueue;
+import io.quorummq.core.artemis.storage.EnginePagingStore;
+import io.quorummq.core.thread.Calls;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
+import java.util.stream.Collectors;
+import org.apache.activemq.artemis.core.paging.cursor.PagedReference;
+import org.apache.activemq.artemis.core.paging.cursor.impl.PageSubscriptionImpl.PageCursorInfo;
+import org.apache.activemq.artemis.core.server.MessageReference;
+import org.apache.activemq.artemis.core.server.Queue;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One way through the visible messages of a queue: those in memory, then page by page those that it has not read. Artemis' own browser
+ * cannot pass over a page, and leaves marks on the transactions that it meets. To be used from {@link #step} alone.
+ */
+final class Backlog {
+    private static final long SETTLE_MILLIS_MAX = 300;
+
+    private final Queue queue;
+    private final @Nullable EnginePagingStore store;
+    private final long lastPage;
+    private long page;
+
+    Backlog(Queue queue) {
+        this.queue = queue;
+        this.store =
+                queue instanceof GateQueue && queue.getPagingStore() instanceof EnginePagingStore pages ? pages : null;
+        this.lastPage = store == null || !store.isStorePaging() ? -1 : store.getCurrentWritingPage();
+    }
+
+    /** Does some work where the queue reads its pages, so that it reads none meanwhile; what it had got before is in its list by then. */
+    <T> CompletableFuture<T> step(Callable<T> work) {
+        var settled =
+                new CompletableFuture<Boolean>().completeOnTimeout(false, SETTLE_MILLIS_MAX, TimeUnit.MILLISECONDS);
+        queue.flushOnIntermediate(() -> settled.complete(true));
+        return settled.thenCompose(
+                done -> new Calls(store == null ? queue.getExecutor() : store.getExecutor()).call(work));
+    }
+
+    List<MessageReference> inMemory() {
+        var waiting = new ArrayList<MessageReference>();
+        synchronized (queue) {
+            try (var all = queue.iterator()) {
+                all.forEachRemaining(waiting::add);
+            }
+        }
+        return waiting;
+    }
+
+    /** Takes those of these messages out of memory that nobody else has taken since they were seen. */
+    List<MessageReference> take(List<MessageReference> seen) throws Exception {
+        if (queue instanceof GateQueue gate) {
+            var ids = seen.stream().map(MessageReference::getMessageID).collect(Collectors.toSet());
+            return gate.take(ref -> ids.contains(ref.getMessageID()), ids.size(), false);
+        }
+        var taken = new ArrayList<MessageReference>();
+        for (var ref : seen) {
+            Optional.ofNullable(queue.removeReferenceWithID(ref.getMessageID())).ifPresent(taken::add);
+        }
+        return taken;
+    }
+
+    /** Goes on to the next wanted page that is not done with; false if none is left of those that there were in the beginning. */
+    boolean nextPage(LongPredicate isWanted) {
+        if (store == null) {
+            return false;
+        }
+        page = Math.max(page + 1, store.getFirstPage());
+        while (page <= lastPage && (!isWanted.test(page) || isComplete(page))) {
+            page++;
+        }
+        return page <= lastPage;
+    }
+
+    long page() {
+        return page;
+    }
+
+    /** The one that was being written in the beginning. */
+    long lastPage() {
+        return lastPage;
+    }
+
+    private boolean isComplete(long number) {
+        return queue.getPageSubscription().locatePageInfo(number) instanceof PageCursorInfo consumed
+                && (consumed.getCompleteInfo() != null || consumed.isPendingDelete());
+    }
+
+    /** What {@link #isUnread} of that page. */
+    List<MessageReference> readPage() throws Exception {
+        var unread = new ArrayList<MessageReference>();
+        var read = store == null ? null : store.usePage(page, true, false);
+        if (store == null || read == null) {
+            return unread;
+        }
+        try (var messages = read.iterator()) {
+            while (messages.hasNext()) {
+                var message = messages.next();
+                if (Arrays.stream(message.getQueueIDs()).anyMatch(id -> id == queue.getID())) {
+                    unread.add(store.getCursorProvider().newReference(message, queue.getPageSubscription()));
+                }
+            }
+        } finally {
+            read.usageDown();
+        }
+        unread.removeIf(ref -> !isUnread(ref));
+        return unread;
+    }
+
+    /** Whether a message of a page is visible, and neither the queue nor anybody else has taken it from there. */
+    boolean isUnread(MessageReference ref) {
+        if (store == null
+                || !(queue instanceof GateQueue gate)
+                || !(ref instanceof PagedReference paged)
+                || store.isDeleted(paged)) {
+            return false;
+        }
+        var message = paged.getPagedMessage();
+        if (isComplete(message.getPageNumber())
+                || (queue.getPageSubscription().locatePageInfo(message.getPageNumber())
+                                instanceof PageCursorInfo consumed
+                        && consumed.isRemoved(message.getMessageNumber()))) {
+            return false;
+        }
+        var tx = store.getPagingManager().getTransaction(message.getTransactionID());
+        return (message.getTransactionID() < 0 || (tx != null && tx.isCommit()))
+                && gate.gate().isOpenFor(ref);
+    }
+}

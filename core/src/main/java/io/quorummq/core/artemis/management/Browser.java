@@ -1,0 +1,78 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.management;
+
+import io.quorummq.core.management.BrowsedMessage;
+import io.quorummq.core.management.Management.Browsed;
+import io.quorummq.core.management.Management.Browsing;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
+import java.util.function.LongSupplier;
+import org.apache.activemq.artemis.core.server.MessageReference;
+import org.apache.activemq.artemis.core.server.Queue;
+
+/** Finds one page of messages for an operator. */
+final class Browser {
+    /** No further page is begun after this. */
+    private static final long SEARCH_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
+
+    private final Queue queue;
+    private final Backlog backlog;
+    private final Browsing what;
+    private final MessageSelector selector;
+    private final LongPredicate mayHold;
+    private final LongSupplier nanoTime;
+    private final List<BrowsedMessage> found = new ArrayList<>();
+    private int matches;
+
+    /** @param mayHold false for a page that is known to have nothing of the selection */
+    Browser(Queue queue, Browsing what, LongPredicate mayHold, LongSupplier nanoTime) {
+        this.queue = queue;
+        this.backlog = new Backlog(queue);
+        this.what = what;
+        this.selector = new MessageSelector(what.selection());
+        this.mayHold = mayHold;
+        this.nanoTime = nanoTime;
+    }
+
+    /** Waits for the pages of buckets. */
+    Browsed delayed() {
+        var delayed = queue.getScheduledMessages();
+        delayed.forEach(this::look);
+        return new Browsed(found, isFull() || delayed.size() < queue.getScheduledCount());
+    }
+
+    CompletableFuture<Browsed> visible() {
+        return backlog.step(() -> {
+            var end = nanoTime.getAsLong() + SEARCH_NANOS;
+            backlog.inMemory().forEach(this::look);
+            for (var pages = 0; !isFull() && !hasAllIds() && backlog.nextPage(mayHold); pages++) {
+                if (pages > 0 && nanoTime.getAsLong() - end > 0) {
+                    return new Browsed(found, true);
+                }
+                backlog.readPage().forEach(this::look);
+            }
+            return new Browsed(found, isFull());
+        });
+    }
+
+    private void look(MessageReference ref) {
+        if (!isFull() && selector.test(ref)) {
+            matches++;
+            if (matches > what.offset() && !isFull()) {
+                found.add(MessageView.of(ref, what.bodyLength()));
+            }
+        }
+    }
+
+    /** Whether there is one more than was asked for. */
+    private boolean isFull() {
+        return matches > what.offset() + what.limit();
+    }
+
+    private boolean hasAllIds() {
+        return matches > 0 && matches == what.selection().ids().size();
+    }
+}

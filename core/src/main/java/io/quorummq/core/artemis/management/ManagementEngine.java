@@ -1,0 +1,84 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.management;
+
+import io.quorummq.core.artemis.part.EnginePart;
+import io.quorummq.core.artemis.queue.EngineContext;
+import io.quorummq.core.artemis.security.CallerPermissions;
+import io.quorummq.core.artemis.send.Room;
+import io.quorummq.core.artemis.send.SendLimits;
+import io.quorummq.core.management.Inventory;
+import io.quorummq.core.management.Management;
+import io.quorummq.core.thread.Calls;
+import io.quorummq.core.topic.TopicBroker;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.security.SecurityAuth;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.Queue;
+import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerBasePlugin;
+import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerQueuePlugin;
+
+/** Keeps what operators have begun, and hands each of them the broker as they may use it. */
+public final class ManagementEngine implements EnginePart, ActiveMQServerQueuePlugin {
+    private final ActiveMQServer server;
+    private final EngineContext context;
+    private final CallerPermissions permissions;
+    private final Transfers transfers;
+    private final DeadLetterCensus census;
+    private final Moves moves = new Moves();
+    private final LongSupplier nanoTime;
+
+    public ManagementEngine(
+            ActiveMQServer server,
+            EngineContext context,
+            CallerPermissions permissions,
+            SendLimits limits,
+            LongSupplier nanoTime) {
+        this.server = server;
+        this.context = context;
+        this.permissions = permissions;
+        this.nanoTime = nanoTime;
+        this.transfers = new Transfers(server, new Room(server, limits), context.clock());
+        this.census = new DeadLetterCensus(server, context.queues(), nanoTime);
+    }
+
+    /** As the credential of this id may see it; all for an empty one. */
+    public Inventory inventory(String account, TopicBroker topics) {
+        return new ArtemisInventory(server, context, topics, new Operator(server, permissions, account));
+    }
+
+    /**
+     * As the credential of this id may use it.
+     *
+     * @param control where queues are made and deleted, one after the other
+     * @param clear deletes all messages of a queue, and completes when that is durable
+     */
+    public Management management(String account, Calls control, Function<Queue, CompletionStage<Void>> clear) {
+        return new ArtemisManagement(
+                new Operator(server, permissions, account), transfers, moves, census, control, clear, nanoTime);
+    }
+
+    @Override
+    public List<ActiveMQServerBasePlugin> plugins() {
+        return List.of(this, new ClientAudit(server.getConfiguration().getManagementAddress()));
+    }
+
+    @Override
+    public void afterDestroyQueue(
+            Queue queue,
+            SimpleString address,
+            SecurityAuth session,
+            boolean checkConsumerCount,
+            boolean removeConsumers,
+            boolean autoDeleteAddress) {
+        census.forget(queue);
+    }
+
+    @Override
+    public void close() {
+        moves.all().forEach(RunningMove::cancel);
+    }
+}

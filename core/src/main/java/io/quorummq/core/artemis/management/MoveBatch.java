@@ -1,0 +1,112 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.management;
+
+import io.quorummq.core.CmqException;
+import io.quorummq.core.OneLine;
+import io.quorummq.core.Permission;
+import io.quorummq.core.artemis.message.MessageMapper;
+import io.quorummq.core.artemis.part.InternalQueues;
+import io.quorummq.core.management.Move;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.apache.activemq.artemis.core.server.MessageReference;
+import org.apache.activemq.artemis.core.server.Queue;
+
+/** Chooses the messages that move in one transaction, and where each goes. */
+final class MoveBatch {
+    private static final long BYTES_MAX = 1 << 20;
+
+    private final Move.Request request;
+    private final Operator operator;
+    private final long messagesMax;
+    private final List<MessageReference> refs = new ArrayList<>();
+    private final Map<Long, Queue> targets = new HashMap<>();
+
+    /** Why queues take nothing, by their names; empty for those that do. */
+    private final Map<String, String> refusals = new HashMap<>();
+
+    private long bytes;
+    private long skipped;
+    private String problem = "";
+
+    MoveBatch(Move.Request request, Operator operator, long messagesMax) {
+        this.request = request;
+        this.operator = operator;
+        this.messagesMax = messagesMax;
+    }
+
+    /** Takes from these until it is full. */
+    void fill(Iterator<MessageReference> messages, Predicate<MessageReference> isMeant) {
+        while (refs.size() < messagesMax && bytes < BYTES_MAX && messages.hasNext()) {
+            var ref = messages.next();
+            if (isMeant.test(ref)) {
+                offer(ref);
+            }
+        }
+    }
+
+    private void offer(MessageReference ref) {
+        var refusal = switch (request.kind()) {
+            case DISCARD -> "";
+            case MOVE -> direct(ref, request.target());
+            case REDRIVE ->
+                MessageMapper.deadLetter(ref.getMessage())
+                        .map(cause -> direct(ref, cause.sourceQueue()))
+                        .orElse("it is no dead letter, so it needs a target");
+        };
+        if (refusal.isEmpty()) {
+            refs.add(ref);
+            bytes += ref.getMessage().getWholeMessageSize();
+        } else {
+            skipped++;
+            problem = refusal;
+        }
+    }
+
+    /** Answers why the message cannot go there; empty if it does. */
+    private String direct(MessageReference ref, String name) {
+        var target = operator.server().locateQueue(name);
+        // a sender can write any origin into its message
+        if (target == null
+                || (target.isInternalQueue() && !InternalQueues.PUSH.include(target.getName()))
+                || InternalQueues.DELAY.include(target.getName())) {
+            return "there is no queue " + OneLine.of(name, 200);
+        }
+        targets.put(ref.getMessageID(), target);
+        var refusal = refusals.computeIfAbsent(
+                name,
+                first -> refusalOf(() -> operator.require("sourceQueue", name, Permission.SEND, target.getAddress())));
+        return refusal.isEmpty() ? refusalOf(() -> Transfers.requireSize(target, ref.getMessage())) : refusal;
+    }
+
+    private static String refusalOf(Runnable check) {
+        try {
+            check.run();
+            return "";
+        } catch (CmqException refusal) {
+            return refusal.message();
+        }
+    }
+
+    List<MessageReference> refs() {
+        return refs;
+    }
+
+    /** By the numbers of the messages. */
+    Map<Long, Queue> targets() {
+        return targets;
+    }
+
+    long skipped() {
+        return skipped;
+    }
+
+    /** Why the last one was skipped. */
+    String problem() {
+        return problem;
+    }
+}

@@ -1,0 +1,33 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.management;
+
+import io.quorummq.core.CmqError;
+import io.quorummq.core.management.Move;
+import java.util.ArrayDeque;
+import java.util.List;
+
+/** The moves of this leadership that run, and the last that ended. */
+final class Moves {
+    /** Each may hold a page in memory. */
+    private static final int RUNNING_MAX = 8;
+
+    private static final int ENDED_MAX = 50;
+
+    private final ArrayDeque<RunningMove> newestFirst = new ArrayDeque<>();
+
+    synchronized void start(RunningMove move) {
+        var ended = newestFirst.stream()
+                .filter(other -> other.progress().state() != Move.State.RUNNING)
+                .toList();
+        if (newestFirst.size() - ended.size() >= RUNNING_MAX) {
+            throw CmqError.PARAMETERS_ERROR.because("running moves", RUNNING_MAX, "fewer; wait for one, or cancel it");
+        }
+        ended.stream().skip(ENDED_MAX).forEach(newestFirst::remove);
+        newestFirst.addFirst(move);
+        move.goOn();
+    }
+
+    synchronized List<RunningMove> all() {
+        return List.copyOf(newestFirst);
+    }
+}

@@ -1,0 +1,64 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.management;
+
+import io.quorummq.core.CmqError;
+import io.quorummq.core.Permission;
+import io.quorummq.core.artemis.part.InternalQueues;
+import io.quorummq.core.artemis.security.CallerPermissions;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.postoffice.Binding;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.Queue;
+
+/**
+ * The queues that one credential may use.
+ *
+ * @param account its id; empty for this process itself
+ */
+record Operator(ActiveMQServer server, CallerPermissions permissions, String account) {
+    Stream<Queue> queues() {
+        var isManager = isManager();
+        return server.getPostOffice()
+                .getAllBindings()
+                .map(Binding::getBindable)
+                .filter(Queue.class::isInstance)
+                .map(Queue.class::cast)
+                // whoever knows the name of a temporary queue may use it
+                .filter(queue -> isOfClients(queue) && (queue.isTemporary() ? isManager : sees(queue.getAddress())));
+    }
+
+    private static boolean isOfClients(Queue queue) {
+        return !queue.isInternalQueue() && InternalQueues.of(queue.getName()).isEmpty();
+    }
+
+    /** The queue that this parameter names, to do this with it. */
+    Queue queue(String parameter, String name, Permission permission) {
+        var queue = server.locateQueue(name);
+        if (queue == null || !isOfClients(queue) || !queue.getName().toString().equals(name)) {
+            throw CmqError.QUEUE_NOT_FOUND.because(parameter, name);
+        }
+        require(parameter, name, permission, queue.getAddress());
+        return queue;
+    }
+
+    void require(String parameter, String value, Permission permission, SimpleString address) {
+        lacking(permission, address).ifPresent(missing -> {
+            throw CmqError.NO_PERMISSION.because(
+                    parameter, value, "those on which a role of this SecretId has the permission " + missing);
+        });
+    }
+
+    boolean sees(SimpleString address) {
+        return lacking(Permission.SEE, address).isEmpty();
+    }
+
+    boolean isManager() {
+        return account.isEmpty() || permissions.mayManage(account);
+    }
+
+    private Optional<String> lacking(Permission permission, SimpleString address) {
+        return account.isEmpty() ? Optional.empty() : permissions.lacking(account, permission, address);
+    }
+}

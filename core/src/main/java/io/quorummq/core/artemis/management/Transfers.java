@@ -1,0 +1,170 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.management;
+
+import io.quorummq.core.CmqError;
+import io.quorummq.core.CmqException;
+import io.quorummq.core.artemis.message.DeadLetterHistory;
+import io.quorummq.core.artemis.message.MessageMapper;
+import io.quorummq.core.artemis.queue.GateQueue;
+import io.quorummq.core.artemis.send.BodyRule;
+import io.quorummq.core.artemis.send.Room;
+import io.quorummq.core.artemis.storage.EnginePagingStore;
+import io.quorummq.core.artemis.storage.Operation;
+import io.quorummq.core.artemis.trace.Traced;
+import io.quorummq.core.message.MessageId;
+import io.quorummq.core.message.NewMessage;
+import io.quorummq.core.queue.SendRules;
+import io.quorummq.core.trace.Stage;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import org.apache.activemq.artemis.api.core.ActiveMQAddressFullException;
+import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.core.persistence.impl.journal.LargeServerMessageImpl;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.MessageReference;
+import org.apache.activemq.artemis.core.server.Queue;
+import org.apache.activemq.artemis.core.server.impl.AckReason;
+import org.apache.activemq.artemis.core.server.impl.RoutingContextImpl;
+import org.apache.activemq.artemis.core.transaction.Transaction;
+import org.apache.activemq.artemis.core.transaction.impl.TransactionImpl;
+
+/** Stores messages in one queue, past the diverts, filters and other queues of its address, and takes them out of another. */
+record Transfers(ActiveMQServer server, Room room, InstantSource clock) {
+    /** Completes when it is durable. */
+    CompletionStage<MessageId> put(Queue target, String body) throws Exception {
+        var id = new MessageId(server.getStorageManager().generateID());
+        var message = MessageMapper.stored(
+                new NewMessage(body, Duration.ZERO), id.value(), id, target.getAddress(), clock.millis());
+        requireSize(target, message);
+        try (var operation = new Operation(server)) {
+            var tx = new TransactionImpl(server.getStorageManager());
+            try {
+                requireRoom(target, 1);
+                route(message, target, tx);
+            } catch (Exception e) {
+                tx.rollback();
+                throw e;
+            }
+            tx.commit();
+            return operation.whenDurable(id);
+        }
+    }
+
+    /**
+     * Moves all in one transaction; completes with their number when that is durable. What is refused is where it was.
+     *
+     * @param targets by the numbers of the messages; one that has none is deleted
+     * @param areUnread whether they lie on a page that the queue has not come to; else they were taken out of its memory
+     */
+    CompletionStage<Integer> move(
+            Queue source, List<MessageReference> refs, Map<Long, Queue> targets, boolean areUnread, String user)
+            throws Exception {
+        try (var operation = new Operation(server)) {
+            var tx = new TransactionImpl(server.getStorageManager());
+            try {
+                copy(refs, targets, tx);
+            } catch (Exception e) {
+                tx.rollback();
+                if (!areUnread) {
+                    source.addSorted(refs, true);
+                }
+                throw e;
+            }
+            for (var ref : refs) {
+                var target = targets.get(ref.getMessageID());
+                if (source instanceof Traced traced) {
+                    traced.trace()
+                            .leavesAs(
+                                    ref,
+                                    Stage.DELETED,
+                                    (target == null ? "discarded" : "moved to " + target.getName()) + " by " + user);
+                }
+                source.acknowledge(tx, ref, AckReason.KILLED, null, false);
+            }
+            if (areUnread && source instanceof GateQueue gate) {
+                gate.gate()
+                        .takeUnread(
+                                tx,
+                                refs.stream()
+                                        .map(MessageReference::getMessageID)
+                                        .toList());
+            }
+            tx.commit();
+            return operation.whenDurable(refs.size());
+        }
+    }
+
+    private void copy(List<MessageReference> refs, Map<Long, Queue> targets, Transaction tx) throws Exception {
+        var added = new HashMap<Long, Integer>();
+        for (var ref : refs) {
+            var target = targets.get(ref.getMessageID());
+            if (target != null) {
+                requireRoom(target, added.merge(target.getID(), 1, Integer::sum));
+                var copy = ref.getMessage().copy(server.getStorageManager().generateID(), true);
+                DeadLetterHistory.revive(ref.getMessage(), copy);
+                MessageMapper.stamp(copy, clock.millis());
+                route(copy, target, tx);
+            }
+        }
+    }
+
+    /** Refuses with 4400/10230 what is larger than the queue allows. */
+    static void requireSize(Queue target, Message message) {
+        rulesOf(target).ifPresent(rules -> BodyRule.check(rules, message));
+    }
+
+    private static Optional<SendRules> rulesOf(Queue queue) {
+        return queue instanceof GateQueue gate ? gate.rules().record().map(SendRules::of) : Optional.empty();
+    }
+
+    private void requireRoom(Queue target, int messages) {
+        room.refuseWhenDiskIsFull();
+        rulesOf(target).ifPresent(rules -> rules.checkRoom(target.getMessageCount(), messages));
+        if (target.getPagingStore() instanceof EnginePagingStore pages) {
+            Room.refuseWhereSendersWait(pages);
+            if (pages.drops()) {
+                throw full(target);
+            }
+        }
+    }
+
+    private void route(Message message, Queue target, Transaction tx) throws Exception {
+        var binding = server.getPostOffice().getBinding(target.getName());
+        if (binding == null
+                || !target.getID().equals(binding.getID())
+                || (target instanceof GateQueue gate && gate.isClosed())) {
+            throw CmqError.QUEUE_NOT_FOUND.because("queueName", target.getName());
+        }
+        message.setAddress(target.getAddress());
+        message.setRoutingType(target.getRoutingType());
+        message.reencode();
+        // its duplicate id is known there from the first time
+        var context = new RoutingContextImpl(tx)
+                .setRoutingType(target.getRoutingType())
+                .setDuplicateDetection(false);
+        try {
+            server.getPostOffice()
+                    .route(
+                            LargeServerMessageImpl.checkLargeMessage(message, server.getStorageManager()),
+                            context,
+                            false,
+                            false,
+                            binding);
+        } catch (ActiveMQAddressFullException refused) {
+            throw full(target);
+        }
+        if (context.getQueueCount() == 0) {
+            throw CmqError.PARAMETERS_ERROR.because(
+                    "queueName", target.getName(), "a queue that takes messages; this one is disabled");
+        }
+    }
+
+    private static CmqException full(Queue target) {
+        return CmqError.TOO_MANY_MESSAGES.because("queueName", target.getName());
+    }
+}

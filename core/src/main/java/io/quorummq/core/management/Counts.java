@@ -1,0 +1,45 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.management;
+
+/**
+ * The figures of a queue, or of several together; approximate while messages move. The last four count since this node leads.
+ *
+ * @param paged how many of all messages lie on pages
+ * @param oldest when the first visible message was produced, in milliseconds; 0 if there is none
+ */
+public record Counts(
+        long visible,
+        long leased,
+        long delayed,
+        long paged,
+        long consumers,
+        long oldest,
+        long added,
+        long acknowledged,
+        long expired,
+        long deadLettered) {
+    public static final Counts NONE = new Counts(0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
+
+    public long messages() {
+        return visible + leased + delayed;
+    }
+
+    /** How long the first visible message has waited, in milliseconds. */
+    public long age(long now) {
+        return oldest == 0 ? 0 : Math.max(0, now - oldest);
+    }
+
+    public Counts plus(Counts other) {
+        return new Counts(
+                visible + other.visible,
+                leased + other.leased,
+                delayed + other.delayed,
+                paged + other.paged,
+                consumers + other.consumers,
+                oldest == 0 || other.oldest == 0 ? Math.max(oldest, other.oldest) : Math.min(oldest, other.oldest),
+                added + other.added,
+                acknowledged + other.acknowledged,
+                expired + other.expired,
+                deadLettered + other.deadLettered);
+    }
+}

@@ -1,0 +1,44 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.admin;
+
+import io.quorummq.core.management.Counts;
+import io.quorummq.core.management.Inventory;
+import io.quorummq.core.management.Inventory.ConnectionFigures;
+import io.quorummq.core.management.Inventory.ConsumerFigures;
+import io.quorummq.core.management.Inventory.QueueFigures;
+import io.quorummq.core.management.Inventory.TopicFigures;
+import io.quorummq.core.management.QueueDefinition;
+import java.util.List;
+
+/** These queues and nothing else, a minute after 1970 began. */
+record FixedInventory(List<QueueFigures> queues) implements Inventory {
+    /** One that CMQ does not know, whose oldest message is half a minute old. */
+    static QueueFigures queue(String name, long visible) {
+        return new QueueFigures(
+                new QueueDefinition(name, name, QueueDefinition.Kind.QUEUE, "", "", false, false, -1),
+                "",
+                false,
+                true,
+                new Counts(visible, 0, 0, 0, 2, 30_000, 7, 4, 0, 3));
+    }
+
+    @Override
+    public long now() {
+        return 60_000;
+    }
+
+    @Override
+    public List<TopicFigures> topics() {
+        return List.of();
+    }
+
+    @Override
+    public List<ConnectionFigures> connections() {
+        return List.of();
+    }
+
+    @Override
+    public List<ConsumerFigures> consumers(String queue) {
+        return List.of();
+    }
+}

@@ -15,47 +15,31 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.quorummq.core.queue.Broker;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The node's metrics in Prometheus' text format. The process' own figures and the depths of the queues are looked up
  * only while somebody asks.
  */
 public final class Metrics implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(Metrics.class);
     private static final int QUEUES_MAX = 2_000;
 
     private final Supplier<Optional<Broker>> active;
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final List<Runnable> refreshes = new CopyOnWriteArrayList<>();
-    private final MultiGauge depths;
-    /** The figures of {@link #counters} under the name of the first release, which are gauges there. */
-    private final MultiGauge moved;
 
     private final MultiGauge others;
-    private final QueueCounters counters = new QueueCounters(registry);
+    private final QueueMeters queues = new QueueMeters(registry);
     private final TimeMeters times = new TimeMeters(registry);
     private @Nullable JvmGcMetrics collections;
 
     /** @param active the broker whose queues are counted, while there is one */
     public Metrics(Supplier<Optional<Broker>> active) {
         this.active = active;
-        this.depths = MultiGauge.builder("quorummq.queue.messages")
-                .description(
-                        "Messages of a queue by state: visible, leased, delayed; and, of all these, how many lie on"
-                                + " pages")
-                .register(registry);
-        this.moved = MultiGauge.builder("quorummq.queue.moved")
-                .description("Messages that came into a queue (added) and left it by consumers (acknowledged) since the"
-                        + " start")
-                .register(registry);
         this.others = MultiGauge.builder("quorummq.other.queue.messages")
                 .description("Messages of a stored queue that CMQ callers do not see, such as a subscription")
                 .register(registry);
@@ -95,29 +79,7 @@ public final class Metrics implements AutoCloseable {
     }
 
     private void countQueues(Optional<Broker> leading) {
-        var rows = new ArrayList<MultiGauge.Row<?>>();
-        var moves = new ArrayList<MultiGauge.Row<?>>();
-        var counted = new HashMap<String, QueueCounters.Counts>();
-        leading.ifPresent(broker -> {
-            var queues = broker.queues();
-            for (var queue : queues.subList(0, Math.min(queues.size(), QUEUES_MAX))) {
-                try {
-                    var counts = broker.counts(queue);
-                    rows.add(row(queue.name().value(), "visible", counts.active()));
-                    rows.add(row(queue.name().value(), "leased", counts.leased()));
-                    rows.add(row(queue.name().value(), "delayed", counts.delayed()));
-                    rows.add(row(queue.name().value(), "paged", counts.paged()));
-                    moves.add(row(queue.name().value(), "added", counts.added()));
-                    moves.add(row(queue.name().value(), "acknowledged", counts.acknowledged()));
-                    counted.put(queue.name().value(), new QueueCounters.Counts(counts.added(), counts.acknowledged()));
-                } catch (RuntimeException e) {
-                    LOG.debug("Queue {} was not counted; it may just have been deleted", queue.name(), e);
-                }
-            }
-        });
-        depths.register(rows, true);
-        moved.register(moves, true);
-        counters.refresh(counted);
+        leading.ifPresentOrElse(broker -> queues.refresh(broker.inventory("")), queues::clear);
         others.register(leading.map(Metrics::countOthers).orElse(List.of()), true);
     }
 
@@ -130,10 +92,6 @@ public final class Metrics implements AutoCloseable {
             }
         }
         return rows;
-    }
-
-    private static MultiGauge.Row<Number> row(String queue, String state, long count) {
-        return MultiGauge.Row.of(Tags.of("queue", queue, "state", state), count);
     }
 
     @Override

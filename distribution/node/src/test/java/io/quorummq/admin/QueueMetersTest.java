@@ -1,0 +1,44 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.admin;
+
+import static io.quorummq.admin.FixedInventory.queue;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+final class QueueMetersTest {
+    private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+    private final QueueMeters meters = new QueueMeters(registry);
+
+    @Test
+    void whatOnlyGrowsIsACounterAndAQueueThatIsGoneIsNotShown() {
+        meters.refresh(new FixedInventory(List.of(queue("com.a", 1), queue("b", 1))));
+        meters.refresh(new FixedInventory(List.of(queue("com.a", 5))));
+
+        assertThat(registry.scrape().replace('"', '`').lines())
+                .contains(
+                        "# TYPE quorummq_queue_added_total counter",
+                        "quorummq_queue_added_total{queue=`com.a`} 7.0",
+                        "quorummq_queue_acknowledged_total{queue=`com.a`} 4.0",
+                        "quorummq_queue_dead_lettered_total{queue=`com.a`} 3.0",
+                        "quorummq_queue_messages{queue=`com.a`,state=`visible`} 5.0",
+                        "quorummq_queue_oldest_message_age_seconds{queue=`com.a`} 30.0")
+                .noneMatch(line -> line.contains("`b`"));
+        meters.clear();
+        assertThat(registry.scrape()).isEmpty();
+    }
+
+    @Test
+    void ofTooManyQueuesTheFullestAreShown() {
+        meters.refresh(new FixedInventory(
+                IntStream.range(0, 2003).mapToObj(n -> queue("q" + n, n)).toList()));
+
+        assertThat(registry.scrape())
+                .contains("quorummq_queues 2003.0", "quorummq_queues_omitted 3.0", "\"q3\"")
+                .doesNotContain("\"q2\"");
+    }
+}

@@ -158,7 +158,17 @@ public final class Leases {
         forgetAfterCommit(tx, lease);
     }
 
-    public void forgetAfterCommit(Transaction tx, Lease lease) {
+    /** A prepared transaction, which is read from the journal, has acknowledged the message. */
+    public void reacknowledged(Transaction tx, MessageReference ref) {
+        var known = table.lease(ref.getMessageID());
+        // a receive that is rolled back counts, and the journal does not know of this one
+        var received = known.map(Lease::receiveCount).orElse(0);
+        ref.setDeliveryCount(1 + Math.max(ref.getDeliveryCount(), received));
+        ref.setInDelivery(true); // as it counts from here on
+        known.ifPresent(lease -> forgetAfterCommit(tx, lease));
+    }
+
+    private void forgetAfterCommit(Transaction tx, Lease lease) {
         tx.addOperation(new TransactionOperationAbstract() {
             @Override
             public void afterCommit(Transaction committed) {

@@ -246,18 +246,8 @@ public final class GateQueue extends QueueImpl implements Traced, DeadLetterSour
     /** An acknowledgement of a prepared transaction, read from the journal; the lease record is in it already. */
     @Override
     public void reacknowledge(Transaction tx, MessageReference ref) throws Exception {
-        var known = table.lease(ref.getMessageID());
-        // a receive that is rolled back counts, and the journal does not know of this one
-        var received = known.map(Lease::receiveCount).orElse(0);
-        ref.setDeliveryCount(1 + Math.max(ref.getDeliveryCount(), received));
         super.reacknowledge(tx, ref);
-        ref.setInDelivery(true); // as it counts from here on
-        known.ifPresent(lease -> leases.forgetAfterCommit(tx, lease));
-    }
-
-    /** Takes messages off the queue, from its head on, up to the first that is not wanted. */
-    List<MessageReference> takeWhile(Predicate<MessageReference> wanted, int most) {
-        return take(wanted, most, true);
+        leases.reacknowledged(tx, ref);
     }
 
     /** Takes messages off the queue, whose rest stays as it is; where it {@code stops}, only up to the first that is not wanted. */
@@ -279,8 +269,7 @@ public final class GateQueue extends QueueImpl implements Traced, DeadLetterSour
     }
 
     /**
-     * Artemis destroys a message that was delivered too often where no dead-letter address is configured or nothing is bound to
-     * it; here it stays.
+     * Artemis destroys a message that was delivered too often where no dead-letter queue takes it; here it stays.
      *
      * @return first: whether the message returns to the queue; second: whether it was moved
      */
@@ -367,12 +356,7 @@ public final class GateQueue extends QueueImpl implements Traced, DeadLetterSour
     @Override
     @SuppressWarnings("UnsynchronizedOverridesSynchronized")
     public boolean deleteReference(long id) throws Exception {
-        var keptBack = table.takeMessage(id);
-        if (keptBack.isPresent()) {
-            acknowledge(null, keptBack.get(), AckReason.KILLED, null, false);
-            return true;
-        }
-        return super.deleteReference(id) || hidden.deleteInBucket(id);
+        return purge.deleteKeptBack(id) || super.deleteReference(id) || hidden.deleteInBucket(id);
     }
 
     /** The queue is not locked meanwhile. */

@@ -109,7 +109,7 @@ final class Purge {
     private List<MessageReference> takeRest() {
         synchronized (queue) {
             cleared.add();
-            return queue.takeWhile(ref -> true, Integer.MAX_VALUE);
+            return queue.take(ref -> true, Integer.MAX_VALUE, true);
         }
     }
 
@@ -126,6 +126,15 @@ final class Purge {
             tx.commit();
         }
         return taken.size();
+    }
+
+    /** Deletes the message of this id if it waits behind the gate. */
+    boolean deleteKeptBack(long id) throws Exception {
+        var keptBack = queue.table().takeMessage(id);
+        if (keptBack.isPresent()) {
+            queue.acknowledge(null, keptBack.get(), AckReason.KILLED, null, false);
+        }
+        return keptBack.isPresent();
     }
 
     /** Ends a message that was just leased, if its queue was cleared while it was taken. */

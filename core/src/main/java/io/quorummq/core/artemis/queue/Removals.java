@@ -75,7 +75,7 @@ public final class Removals {
      */
     private void removeFromHead() {
         var rest = new ArrayDeque<>(
-                queue.takeWhile(ref -> rules.isTooOld(ref, queue.gate().now()), SCANNED_MAX));
+                queue.take(ref -> rules.isTooOld(ref, queue.gate().now()), SCANNED_MAX, true));
         while (!rest.isEmpty() && left(rest.element())) {
             rest.remove();
         }

@@ -24,7 +24,7 @@ final class Ring {
         if (queue.getRingSize() < 0 || queue.getPendingMessageCount() < queue.getRingSize()) {
             return true;
         }
-        var older = queue.takeWhile(first -> first.getSequence() < ref.getSequence(), 1);
+        var older = queue.take(first -> first.getSequence() < ref.getSequence(), 1, true);
         var oldest = older.isEmpty() ? ref : older.get(0);
         try {
             queue.acknowledge(null, oldest, AckReason.REPLACED, null, false);

@@ -6,6 +6,7 @@ import io.quorummq.core.push.PushListener;
 import io.quorummq.core.push.PushMessage;
 import io.quorummq.core.push.PushQueue;
 import io.quorummq.core.thread.DaemonThreads;
+import io.quorummq.core.thread.OffsetClock;
 import io.quorummq.core.topic.Target;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -65,7 +66,9 @@ public final class Pusher implements PushListener, AutoCloseable {
     private CompletableFuture<Integer> post(
             PushQueue queue, Target.OfHttp target, PushMessage message, Duration timeout) {
         var subscription = queue.subscription();
-        var request = PushRequest.of(message, subscription, target, queue.topicOwner(), clock.instant());
+        // the endpoint compares the signature's time with its own clock
+        var now = clock.instant().minusMillis(OffsetClock.offsetMillis(clock));
+        var request = PushRequest.of(message, subscription, target, queue.topicOwner(), now);
         return client().post(subscription.id(), target.uri(), request, timeout);
     }
 

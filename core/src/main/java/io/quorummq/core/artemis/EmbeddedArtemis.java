@@ -197,6 +197,11 @@ public final class EmbeddedArtemis implements AutoCloseable {
         context.part(PushQueues.class).pushTo(pusher);
     }
 
+    /** After the clock was put forward: returns when the delays, leases and retention times that it has passed have ended. */
+    public void catchUp() {
+        new SkippedTime(context).catchUp();
+    }
+
     /** Whether clients can connect. */
     public boolean isActive() {
         return server.isActive();

@@ -133,6 +133,11 @@ public final class DelayEngine implements EnginePart {
         turn.found().join();
     }
 
+    /** Moves messages for a while; answers whether more may be due by this time, in milliseconds since the epoch. */
+    public CompletableFuture<Boolean> moveUntil(long time) {
+        return scheduler.roundUntil(time);
+    }
+
     private List<BucketQueue> of(Collection<Bucket> named) {
         return buckets.all().stream()
                 .filter(queue -> named.contains(queue.bucket()))

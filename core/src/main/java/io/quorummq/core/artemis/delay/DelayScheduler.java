@@ -5,6 +5,7 @@ import io.quorummq.core.artemis.delay.DurableCommit.StoreEnded;
 import io.quorummq.core.delay.DelayIndex;
 import io.quorummq.core.delay.Wheel;
 import io.quorummq.core.delay.Wheel.Bucket;
+import io.quorummq.core.thread.Calls;
 import io.quorummq.core.thread.DaemonThreads;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
@@ -15,6 +16,7 @@ import java.util.HashSet;
 import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledFuture;
@@ -131,6 +133,17 @@ final class DelayScheduler implements AutoCloseable {
             woken = true;
             schedule(0);
         }
+    }
+
+    /** A round out of turn; answers whether more may be due by this time. */
+    CompletableFuture<Boolean> roundUntil(long time) {
+        return new Calls(thread).call(() -> {
+            var pause = work();
+            schedule(pause);
+            return pause == 0
+                    || index.toVisit(time).stream()
+                            .anyMatch(bucket -> !open.contains(bucket) && index.firstDue(bucket) <= time);
+        });
     }
 
     /** Nothing before {@link #start}: a bucket would be looked through while it is still to be counted. */

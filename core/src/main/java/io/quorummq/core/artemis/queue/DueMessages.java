@@ -61,6 +61,15 @@ public final class DueMessages {
         queue.gate().ring();
     }
 
+    /** Releases some messages, on the queue's own thread; answers whether any was due by this time. */
+    public boolean releaseUntil(long time) {
+        var isDue = context.isServing() && queue.table().nextDue().orElse(Long.MAX_VALUE) <= time;
+        if (isDue) {
+            release();
+        }
+        return isDue;
+    }
+
     private void traceEndOfLease(MessageReference ref) {
         if (queue.trace().isOn()
                 && queue.table()

@@ -71,17 +71,21 @@ public final class Removals {
 
     /**
      * The queue is in order of age but for priorities. Stops at the first that cannot be removed: what keeps it, a full
-     * disk or dead-letter queue, keeps the others.
+     * disk or dead-letter queue, keeps the others. For the queue's own thread.
+     *
+     * @return whether more may be too old
      */
-    private void removeFromHead() {
+    public boolean removeFromHead() {
         var rest = new ArrayDeque<>(
                 queue.take(ref -> rules.isTooOld(ref, queue.gate().now()), SCANNED_MAX, true));
+        var isFull = rest.size() == SCANNED_MAX;
         while (!rest.isEmpty() && left(rest.element())) {
             rest.remove();
         }
         if (!rest.isEmpty()) {
             queue.addSorted(List.copyOf(rest), true);
         }
+        return isFull && rest.isEmpty();
     }
 
     /**

@@ -36,7 +36,7 @@ final class ClassicDelays {
      * @return whether the message was changed
      */
     boolean settle(ServerSession session, Message message) throws ActiveMQException {
-        if (!OPENWIRE.equals(session.getRemotingConnection().getProtocolName())) {
+        if (!isClassic(session)) {
             return false;
         }
         for (var name : REPETITIONS) {
@@ -56,6 +56,10 @@ final class ClassicDelays {
         }
         message.removeProperty(DELAY);
         return true;
+    }
+
+    static boolean isClassic(ServerSession session) {
+        return OPENWIRE.equals(session.getRemotingConnection().getProtocolName());
     }
 
     /** Artemis has added the delay to this node's own time. */

@@ -38,6 +38,22 @@ final class DelayRules {
         return message instanceof ICoreMessage ? settleCore(message) : settleAmqp(message);
     }
 
+    /**
+     * Has a time by its sender's clock be as far away by one that was put forward.
+     *
+     * @return whether the message was changed
+     */
+    boolean shift(Message message, long offsetMillis) {
+        var time = message instanceof ICoreMessage
+                ? message.getObjectProperty(Message.HDR_SCHEDULED_DELIVERY_TIME)
+                : message.getAnnotation(TIME);
+        if (time instanceof Long due && due > 0 && due < Long.MAX_VALUE - offsetMillis) {
+            message.setScheduledDeliveryTime(due + offsetMillis);
+            return true;
+        }
+        return false;
+    }
+
     private boolean settleCore(Message message) throws ActiveMQException {
         var name = Message.HDR_SCHEDULED_DELIVERY_TIME;
         if (message.containsProperty(name)) {

@@ -11,6 +11,7 @@ import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.queue.GateQueues;
 import io.quorummq.core.queue.QueueRecord;
 import io.quorummq.core.queue.SendRules;
+import io.quorummq.core.thread.OffsetClock;
 import io.quorummq.core.visibility.HiddenTotals;
 import java.time.InstantSource;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
@@ -79,7 +80,9 @@ public final class SenderRules implements ActiveMQServerMessagePlugin {
             throw new Refusal("address " + address + " is the broker's own, for "
                     + internal.get().content());
         }
-        var changed = classicDelays.settle(session, message);
+        var offset = OffsetClock.offsetMillis(clock);
+        var changed = offset > 0 && !ClassicDelays.isClassic(session) && delays.shift(message, offset);
+        changed |= classicDelays.settle(session, message);
         changed |= delays.settle(message);
         var governed = false;
         var target = lookup.targetOf(message, address);
@@ -99,7 +102,9 @@ public final class SenderRules implements ActiveMQServerMessagePlugin {
                 governed = true;
             }
         }
-        if (!governed && message instanceof ICoreMessage) {
+        if (offset > 0) {
+            MessageMapper.stamp(message, clock.millis()); // by its sender's timestamp it would be old already
+        } else if (!governed && message instanceof ICoreMessage) {
             changed |= MessageMapper.removeStamp(message);
         }
         changed |= makeDurable(message, address);

@@ -60,6 +60,10 @@ final class ActiveBroker implements AutoCloseable {
         return engine.broker();
     }
 
+    void catchUp() {
+        engine.catchUp();
+    }
+
     boolean isActive() {
         return engine.isActive();
     }

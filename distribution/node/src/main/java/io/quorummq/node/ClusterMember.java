@@ -192,7 +192,7 @@ final class ClusterMember implements AutoCloseable {
                 configuration.again(),
                 new ReplicatedStorage(files, shard.id().groupId(), home.data()),
                 credentials,
-                shard.clock(),
+                shard.queueClock(),
                 random,
                 () -> level.allows(ClusterLevel.TOPICS));
         if (pusher != null) {

@@ -27,6 +27,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import org.slf4j.Logger;
@@ -81,7 +82,7 @@ public final class Node implements AutoCloseable {
             pusher = new Pusher(
                     rest.pushAllowedNetworks(),
                     new OwnAddresses(shard::hosts),
-                    shard.clock(),
+                    shard.queueClock(),
                     random,
                     metrics.registry());
             member.pushTo(pusher);
@@ -137,6 +138,12 @@ public final class Node implements AutoCloseable {
     /** Whether CMQ requests will be served: this node leads, or knows who does. */
     public boolean isReady() {
         return isServing && shard.isReady();
+    }
+
+    /** For tests, on a node that is alone: its queues skip this time, and what falls due is done when this returns. */
+    public void advanceClock(Duration time) {
+        shard.queueClock().advance(time);
+        shard.serving().ifPresent(serving -> serving.broker().catchUp());
     }
 
     /** What it waits for while it is not ready, in words. */

@@ -5,6 +5,7 @@ import io.quorummq.cluster.ClusterStatus.ReplicaStatus;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.queue.Broker;
 import io.quorummq.core.queue.Leader;
+import io.quorummq.core.thread.OffsetClock;
 import io.quorummq.node.LeaderBroker.Serving;
 import io.quorummq.replication.consensus.LocalNode;
 import io.quorummq.replication.consensus.RaftMember;
@@ -41,6 +42,7 @@ final class Shard implements AutoCloseable {
     private final ShardId id;
     private final StoreState state;
     private final ClusterClock clock;
+    private final OffsetClock queueClock;
     private final Change change;
     private final LeaderBroker leaderBroker;
     private final NodeLeader leader;
@@ -63,6 +65,7 @@ final class Shard implements AutoCloseable {
         this.id = id;
         state = new StoreState(id.name(), disk(id, data), StoreSettings.DEFAULT);
         clock = new ClusterClock(wall, System::nanoTime);
+        queueClock = new OffsetClock(clock);
         change = new Change(threads);
         leaderBroker = new LeaderBroker(state, activation, change, System::nanoTime);
         leader = new NodeLeader(this::broker, this::otherLeader, peers, change);
@@ -109,7 +112,12 @@ final class Shard implements AutoCloseable {
         return state;
     }
 
-    /** The time by which its queues go. */
+    /** The time by which its queues go: the cluster's, unless a test has put it forward. */
+    OffsetClock queueClock() {
+        return queueClock;
+    }
+
+    /** The cluster's time. */
     ClusterClock clock() {
         return clock;
     }

@@ -23,6 +23,7 @@
     <module>distribution/node</module>
     <module>distribution/tools</module>
     <module>distribution</module>
+    <module>distribution/junit</module>
   </modules>
 
   <properties>

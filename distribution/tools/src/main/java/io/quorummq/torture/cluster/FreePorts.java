@@ -34,7 +34,8 @@ public final class FreePorts {
         return Arrays.stream(Port.values()).mapToInt(Port::usual);
     }
 
-    private static boolean areFree(int offset, int nodes) throws IOException {
+    /** Whether that is so at this offset. */
+    public static boolean areFree(int offset, int nodes) throws IOException {
         var held = new ArrayList<ServerSocket>();
         try {
             for (var port : usual().toArray()) {

@@ -1,0 +1,104 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.junit;
+
+import io.quorummq.config.ClusterMaker;
+import io.quorummq.config.ClusterPlan;
+import io.quorummq.config.FirstCredential;
+import io.quorummq.config.Home;
+import io.quorummq.config.Installation;
+import io.quorummq.config.Port;
+import io.quorummq.config.Ports;
+import io.quorummq.core.credential.Credential;
+import io.quorummq.core.thread.OffsetClock;
+import io.quorummq.node.Node;
+import io.quorummq.torture.cluster.BrokerXml;
+import io.quorummq.torture.cluster.FreePorts;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** A home, and the node that runs it in this process, again and again. */
+final class EmbeddedNode {
+    private static final int ATTEMPTS_MAX = 5;
+
+    private final SecureRandom random = new SecureRandom();
+    private final Credential credential = Credential.generate(random);
+    private final OffsetClock clock = new OffsetClock(InstantSource.system());
+    private final int portOffset;
+    private final Home home;
+    private @Nullable Node node;
+
+    private EmbeddedNode(Installation installation) throws IOException {
+        portOffset = FreePorts.offset(1, random);
+        var first = new FirstCredential(
+                Map.of("QUORUMMQ_SECRET_ID", credential.secretId(), "QUORUMMQ_SECRET_KEY", credential.secretKey()),
+                random);
+        home = new ClusterMaker(installation, first, clock)
+                .createOne(
+                        Files.createTempDirectory(installation.directory(), "home-"),
+                        ClusterPlan.ofOne(Ports.movedBy(portOffset), false));
+    }
+
+    /** Takes other ports where somebody was faster, as tests that run side by side may be. */
+    static EmbeddedNode start(Installation installation, TestConfiguration configuration) throws IOException {
+        for (var attempt = 1; ; attempt++) {
+            var made = new EmbeddedNode(installation);
+            // system properties are those of all brokers of this process, and of the code under test
+            new BrokerXml(made.home()).replace("\\$\\{quorummq\\.[^:}]+:([^}]*)}", "$1");
+            configuration.applyTo(made.home());
+            try {
+                made.restart();
+                return made;
+            } catch (RuntimeException e) {
+                if (attempt == ATTEMPTS_MAX || FreePorts.areFree(made.portOffset, 1)) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    /** A node that is alone serves when its start returns. */
+    synchronized void restart() {
+        stop();
+        var next = new Node(home, InstantSource.system(), random);
+        next.advanceClock(Duration.ofMillis(OffsetClock.offsetMillis(clock)));
+        next.start();
+        node = next;
+        next.advanceClock(Duration.ZERO); // for what fell due while it was stopped
+    }
+
+    synchronized void advance(Duration time) {
+        clock.advance(time);
+        if (node != null) {
+            node.advanceClock(time);
+        }
+    }
+
+    synchronized void stop() {
+        if (node != null) {
+            node.close();
+            node = null;
+        }
+    }
+
+    InstantSource clock() {
+        return clock;
+    }
+
+    Credential credential() {
+        return credential;
+    }
+
+    Path home() {
+        return home.directory();
+    }
+
+    String at(Port port) {
+        return "127.0.0.1:" + (port.usual() + portOffset);
+    }
+}

@@ -1,0 +1,95 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.junit;
+
+import io.quorummq.config.Installation;
+import io.quorummq.config.ShellWord;
+import java.io.File;
+import java.io.IOException;
+import java.net.URI;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.commons.io.file.PathUtils;
+
+/** An installation made of what is on the class path, in a directory that is gone, with the homes in it, when this is closed. */
+final class TemporaryInstallation implements AutoCloseable {
+    /** A resource and no dependency: the test's own process keeps the logging that it has. */
+    private static final String LOG_BINDING = "lib/log4j-slf4j2-impl.jar";
+
+    private final Path directory;
+
+    TemporaryInstallation() throws IOException {
+        directory = Files.createTempDirectory("quorummq-test-").toAbsolutePath();
+    }
+
+    /** Enough to make homes. */
+    Installation withTemplates() throws IOException {
+        unpack("etc/broker.xml");
+        unpack("etc/log4j2.properties");
+        return new Installation(directory);
+    }
+
+    /** Enough to run them too, by the Java and the classes of this process. */
+    Installation withLauncher() throws IOException {
+        // in a file, since a class path may be longer than a command line
+        var arguments = Files.write(
+                directory.resolve("java-arguments"),
+                Stream.of(
+                                "-Xmx512m",
+                                "-XX:+UseSerialGC",
+                                "-XX:TieredStopAtLevel=1",
+                                "-XX:-UsePerfData",
+                                "-XX:+ExitOnOutOfMemoryError",
+                                "-Djava.io.tmpdir=" + directory,
+                                "-Dquorummq.app=" + directory,
+                                "-cp",
+                                unpack(LOG_BINDING) + File.pathSeparator + classPath(),
+                                NodeMain.class.getName())
+                        .map(word -> '"' + word.replace("\\", "\\\\").replace("\"", "\\\"") + '"')
+                        .toList());
+        var java = Path.of(System.getProperty("java.home"), "bin", "java");
+        var launcher = Files.createDirectory(directory.resolve("bin")).resolve("quorummq");
+        Files.writeString(launcher, """
+                #!/bin/sh
+                # Nodes ask for an archive, which these would not live to use.
+                [ "$*" != class-archive ] || exit 0
+                exec %s @%s "$@"
+                """.formatted(ShellWord.of(java), ShellWord.of(arguments)));
+        Files.setPosixFilePermissions(launcher, PosixFilePermissions.fromString("rwx------"));
+        return withTemplates();
+    }
+
+    private Path unpack(String name) throws IOException {
+        try (var resource = TemporaryInstallation.class.getResourceAsStream(name)) {
+            if (resource == null) {
+                throw new IOException(
+                        "io/quorummq/junit/" + name + " is not on the class path: Maven puts it into the jar");
+            }
+            var file = directory.resolve(name);
+            PathUtils.createParentDirectories(file);
+            Files.copy(resource, file);
+            return file;
+        }
+    }
+
+    /** Some runners, JUnit's console among them, load tests by a class loader of their own. */
+    private static String classPath() {
+        var own = TemporaryInstallation.class.getClassLoader() instanceof URLClassLoader loader
+                ? Stream.of(loader.getURLs())
+                        .map(url -> Path.of(URI.create(url.toString())).toString())
+                : Stream.<String>empty();
+        return Stream.concat(
+                        own, Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1)))
+                // Spring Boot's bridge from Log4j would form a circle with the nodes' binding
+                .filter(entry -> !entry.contains("log4j-to-slf4j"))
+                .collect(Collectors.joining(File.pathSeparator));
+    }
+
+    @Override
+    public void close() throws IOException {
+        PathUtils.deleteDirectory(directory);
+    }
+}

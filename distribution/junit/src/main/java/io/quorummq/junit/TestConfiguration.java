@@ -1,0 +1,38 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.junit;
+
+import io.quorummq.config.Home;
+import io.quorummq.torture.cluster.BrokerXml;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+/** How the {@code broker.xml} of a test differs from that of a new home; the test's own edits come last. */
+record TestConfiguration(List<UnaryOperator<String>> edits) {
+    static final TestConfiguration USUAL = new TestConfiguration(List.of());
+
+    TestConfiguration with(UnaryOperator<String> edit) {
+        return new TestConfiguration(
+                Stream.concat(edits.stream(), Stream.of(edit)).toList());
+    }
+
+    void applyTo(Path home) throws IOException {
+        var xml = new BrokerXml(home);
+        xml.replace("protocols=CORE,[A-Z,]+;", "protocols=CORE,AMQP,OPENWIRE,STOMP,MQTT;");
+        xml.replace("(key=\"push-allowed-networks\" value=\")[^\"]*", "$1127.0.0.0/8, ::1");
+        // a quarter of it is written as a reserve at the first start
+        xml.replace("<min-disk-free>\\w+", "<min-disk-free>32M");
+        var file = Home.at(home).brokerXml();
+        for (var edit : edits) {
+            var text = Files.readString(file);
+            var edited = edit.apply(text);
+            if (edited.equals(text)) {
+                throw new IllegalArgumentException("withBrokerXml: the edit changes nothing in this text:\n" + text);
+            }
+            Files.writeString(file, edited);
+        }
+    }
+}

@@ -1,0 +1,57 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.junit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorummq.cmqclient.ReceivedMessage;
+import jakarta.jms.JMSException;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.Isolated;
+
+/** Nodes die and come back as the test says, and every client's address leads to who serves. */
+@Tag("slow")
+@Isolated
+final class ClusterTest {
+    @RegisterExtension
+    final QuorumMqCluster cluster = new QuorumMqCluster().withBrokerXml(xml -> xml.replace("ExpiryQueue", "declared"));
+
+    private static Path home;
+
+    @Test
+    void aRestartedNodeMakesTheMajorityWhenTheNextOneGoes() throws JMSException {
+        var first = cluster.leader();
+        home = first.home();
+        assertThat(cluster.cmq().queueAttributes("declared").join().activeMessages())
+                .isZero();
+        assertThat(first.log()).contains("Serving CMQ at");
+
+        cluster.kill(first);
+        var second = cluster.leader();
+        assertThat(second).isNotEqualTo(first);
+        for (var library : JmsLibrary.values()) {
+            library.send(cluster, "declared", library.name(), Duration.ZERO);
+        }
+        cluster.restart(first);
+        cluster.stop(second);
+
+        assertThat(cluster.cmq()
+                        .batchReceiveMessage("declared", 16, Duration.ofSeconds(30))
+                        .join())
+                .map(ReceivedMessage::body)
+                .contains("ADAPTER", "QPID", "CORE", "CLASSIC");
+        cluster.kill(first);
+        assertThatThrownBy(cluster::leader).hasMessageStartingWith("no node can lead");
+    }
+
+    @AfterAll
+    static void noProcessOrFileStaysBehind() {
+        assertThat(ProcessHandle.current().descendants()).isEmpty();
+        assertThat(home).doesNotExist();
+    }
+}

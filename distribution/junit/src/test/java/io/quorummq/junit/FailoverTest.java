@@ -1,0 +1,26 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.junit;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+@Tag("slow")
+class FailoverTest {
+    @RegisterExtension
+    final QuorumMqCluster cluster = new QuorumMqCluster();
+
+    @Test
+    void anOrderSurvivesTheLeader() {
+        try (var jms = cluster.connectionFactory().createContext()) {
+            var queue = jms.createQueue("orders");
+            jms.createProducer().send(queue, "one book");
+
+            cluster.kill(cluster.leader());
+
+            assertEquals("one book", jms.createConsumer(queue).receiveBody(String.class, 60_000));
+        }
+    }
+}

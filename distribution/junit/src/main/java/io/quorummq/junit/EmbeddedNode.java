@@ -67,7 +67,15 @@ final class EmbeddedNode {
         stop();
         var next = new Node(home, InstantSource.system(), random);
         next.advanceClock(Duration.ofMillis(OffsetClock.offsetMillis(clock)));
-        next.start();
+        try {
+            next.start();
+        } catch (LinkageError e) {
+            next.close(); // a node does so itself after an exception alone
+            throw new IllegalStateException(
+                    "the test's class path has another version of a library than QuorumMQ needs; under Spring Boot"
+                            + " set jetty.version as docs/testing.md says: " + e,
+                    e);
+        }
         node = next;
         next.advanceClock(Duration.ZERO); // for what fell due while it was stopped
     }

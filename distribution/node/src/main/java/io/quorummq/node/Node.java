@@ -111,6 +111,7 @@ public final class Node implements AutoCloseable {
             startAdmin();
             announce(home.peerEndpoint(), member.address());
             member.open();
+            LOG.info("The port between nodes is {}", member.address());
             startCmq();
             announce();
             isServing = true;

@@ -3,6 +3,8 @@ package io.quorummq.core.artemis.rewind;
 
 import java.nio.ByteBuffer;
 import java.util.BitSet;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import org.apache.activemq.artemis.core.io.SequentialFile;
 
 /**
@@ -14,36 +16,47 @@ final class PageFile {
     private static final int TAIL = Byte.BYTES;
     private static final long NO_TRANSACTION = -1;
 
+    /** A longer one may be stored in parts, and a crash between them could tear an id. */
+    private static final int WRITE_BYTES_MAX = 64 << 10;
+
     private final SequentialFile file;
 
     PageFile(SequentialFile file) {
         this.file = file;
     }
 
-    /** Lets the messages with these numbers be of no transaction. */
+    /** Lets the messages with these numbers be of no transaction. Reads first: each read after a write would wait for its commit. */
     void settle(BitSet numbers) throws Exception {
         file.open();
         try {
-            var head = ByteBuffer.allocate(HEAD);
-            var start = 0L;
-            for (var number = 0; number < numbers.length(); number++) {
-                file.position(start);
-                head.clear();
-                if (file.read(head) < HEAD) {
-                    throw new IllegalStateException(file.getFileName() + " ends before message " + number);
-                }
-                if (numbers.get(number)) {
-                    file.position(start + HEAD);
-                    file.writeDirect(
-                            ByteBuffer.allocate(Long.BYTES)
-                                    .putLong(NO_TRANSACTION)
-                                    .flip(),
-                            false);
-                }
-                start += HEAD + head.getInt(Byte.BYTES) + TAIL;
+            var page = ByteBuffer.allocate(Math.toIntExact(file.size()));
+            file.read(page);
+            var places = placesOfIds(page, numbers);
+            places.forEach(place -> page.putLong(place, NO_TRANSACTION));
+            while (!places.isEmpty()) {
+                var first = places.first();
+                var together = places.headSet(first + WRITE_BYTES_MAX);
+                file.position(first);
+                file.writeDirect(page.slice(first, together.last() + Long.BYTES - first), false);
+                together.clear();
             }
         } finally {
             file.close();
         }
+    }
+
+    private SortedSet<Integer> placesOfIds(ByteBuffer page, BitSet numbers) {
+        var places = new TreeSet<Integer>();
+        var start = 0;
+        for (var number = 0; number < numbers.length(); number++) {
+            if (start + HEAD > page.limit()) {
+                throw new IllegalStateException(file.getFileName() + " ends before message " + number);
+            }
+            if (numbers.get(number)) {
+                places.add(start + HEAD);
+            }
+            start += HEAD + page.getInt(start + Byte.BYTES) + TAIL;
+        }
+        return places;
     }
 }

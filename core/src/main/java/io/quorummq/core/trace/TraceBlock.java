@@ -47,15 +47,15 @@ public final class TraceBlock {
         packed = bytes.slice();
     }
 
-    /** The stored form of at least one event, before which so many were dropped. */
-    public static ByteBuffer encode(List<TraceEvent> events, long dropped) throws IOException {
+    /** The stored form of at least one event, before which so many were dropped, the first at that time. */
+    public static ByteBuffer encode(List<TraceEvent> events, long dropped, long droppedSince) throws IOException {
         var times = events.stream().mapToLong(TraceEvent::time).summaryStatistics();
         var keys = keysOf(events);
         var bytes = new ByteArrayOutputStream();
         var out = new DataOutputStream(bytes);
         out.writeByte(FORMAT);
         out.writeInt(0);
-        out.writeLong(times.getMin());
+        out.writeLong(dropped == 0 ? times.getMin() : Math.min(droppedSince, times.getMin()));
         out.writeLong(times.getMax());
         out.writeInt(events.size());
         out.writeLong(dropped);

@@ -6,11 +6,13 @@ import io.quorummq.core.artemis.storage.EnginePagingStore;
 import io.quorummq.core.thread.Calls;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
 import org.apache.activemq.artemis.core.paging.cursor.PagedReference;
@@ -47,14 +49,13 @@ final class Backlog {
                 done -> new Calls(store == null ? queue.getExecutor() : store.getExecutor()).call(work));
     }
 
-    List<MessageReference> inMemory() {
-        var waiting = new ArrayList<MessageReference>();
+    /** Shows them while no consumer takes any: properties that are decoded after that stay charged to the address for good. */
+    void inMemory(Consumer<Iterator<MessageReference>> look) {
         synchronized (queue) {
             try (var all = queue.iterator()) {
-                all.forEachRemaining(waiting::add);
+                look.accept(all);
             }
         }
-        return waiting;
     }
 
     /** Takes those of these messages out of memory that nobody else has taken since they were seen. */

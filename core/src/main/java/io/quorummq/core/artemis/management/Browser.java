@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.management;
 
-import io.quorummq.core.management.BrowsedMessage;
 import io.quorummq.core.management.Management.Browsed;
 import io.quorummq.core.management.Management.Browsing;
 import java.util.ArrayList;
@@ -24,7 +23,7 @@ final class Browser {
     private final MessageSelector selector;
     private final LongPredicate mayHold;
     private final LongSupplier nanoTime;
-    private final List<BrowsedMessage> found = new ArrayList<>();
+    private final List<MessageView> found = new ArrayList<>();
     private int matches;
 
     /** @param mayHold false for a page that is known to have nothing of the selection */
@@ -41,28 +40,33 @@ final class Browser {
     Browsed delayed() {
         var delayed = queue.getScheduledMessages();
         delayed.forEach(this::look);
-        return new Browsed(found, isFull() || delayed.size() < queue.getScheduledCount());
+        return answer(isFull() || delayed.size() < queue.getScheduledCount());
     }
 
     CompletableFuture<Browsed> visible() {
         return backlog.step(() -> {
             var end = nanoTime.getAsLong() + SEARCH_NANOS;
-            backlog.inMemory().forEach(this::look);
+            backlog.inMemory(all -> all.forEachRemaining(this::look));
             for (var pages = 0; !isFull() && !hasAllIds() && backlog.nextPage(mayHold); pages++) {
                 if (pages > 0 && nanoTime.getAsLong() - end > 0) {
-                    return new Browsed(found, true);
+                    return answer(true);
                 }
                 backlog.readPage().forEach(this::look);
             }
-            return new Browsed(found, isFull());
+            return answer(isFull());
         });
+    }
+
+    private Browsed answer(boolean hasMore) {
+        return new Browsed(
+                found.stream().map(view -> view.withBody(what.bodyLength())).toList(), hasMore);
     }
 
     private void look(MessageReference ref) {
         if (!isFull() && selector.test(ref)) {
             matches++;
             if (matches > what.offset() && !isFull()) {
-                found.add(MessageView.of(ref, what.bodyLength()));
+                found.add(new MessageView(ref));
             }
         }
     }

@@ -58,7 +58,7 @@ final class DeadLetterCount {
     }
 
     private boolean countMemory() {
-        backlog.inMemory().forEach(this::add);
+        backlog.inMemory(all -> all.forEachRemaining(this::add));
         return backlog.nextPage(page -> true);
     }
 

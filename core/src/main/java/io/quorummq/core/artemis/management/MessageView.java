@@ -29,9 +29,16 @@ final class MessageView {
 
     private static final int BASE64_GROUP = 4;
 
-    private MessageView() {}
+    private final MessageReference ref;
+    private final Map<String, String> properties;
 
-    static BrowsedMessage of(MessageReference ref, int bodyLength) {
+    MessageView(MessageReference ref) {
+        this.ref = ref;
+        this.properties = properties(ref.getMessage());
+    }
+
+    /** May read a file. */
+    BrowsedMessage withBody(int bodyLength) {
         var message = ref.getMessage();
         return new BrowsedMessage(
                 new MessageId(MessageSelector.idOf(ref)),
@@ -40,7 +47,7 @@ final class MessageView {
                 ref.getDeliveryCount(),
                 message.getWholeMessageSize(),
                 headers(ref),
-                properties(message),
+                properties,
                 body(message, bodyLength),
                 MessageMapper.deadLetter(message),
                 DeadLetterHistory.of(message));

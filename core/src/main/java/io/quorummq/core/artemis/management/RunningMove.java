@@ -15,8 +15,8 @@ import java.util.Collections;
 import java.util.Iterator;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.Queue;
@@ -116,7 +116,7 @@ final class RunningMove {
         if (!checkedSource(request, operator).getID().equals(source.getID())) {
             throw CmqError.QUEUE_NOT_FOUND.because("queueName", request.queue());
         }
-        var batch = batchOf(backlog.inMemory().iterator(), this::isMeant);
+        var batch = batchOf(empty -> backlog.inMemory(all -> empty.fill(all, this::isMeant)));
         skippedInMemory = batch.skipped();
         if (!batch.refs().isEmpty()) {
             emptyLooks = 0;
@@ -135,15 +135,15 @@ final class RunningMove {
             }
             page = backlog.readPage().stream().filter(this::isMeant).toList().iterator();
         }
-        var batch = batchOf(page, ref -> backlog.isUnread(ref) && isMeant(ref));
+        var batch = batchOf(empty -> empty.fill(page, ref -> backlog.isUnread(ref) && isMeant(ref)));
         skippedOnPages += batch.skipped();
         return transfers.move(source, batch.refs(), batch.targets(), true, operator.account());
     }
 
-    private MoveBatch batchOf(Iterator<MessageReference> messages, Predicate<MessageReference> isWanted) {
+    private MoveBatch batchOf(Consumer<MoveBatch> filling) {
         var atOnce = Math.max(1, Math.min(BATCH_MAX, request.perSecond() / BATCHES_PER_SECOND));
         var batch = new MoveBatch(request, operator, Math.min(atOnce, left()));
-        batch.fill(messages, isWanted);
+        filling.accept(batch);
         problem = batch.skipped() > 0 ? batch.problem() : problem;
         return batch;
     }

@@ -41,8 +41,7 @@ import org.jspecify.annotations.Nullable;
  * A queue with one gate: whether a message may be seen now is asked here and nowhere else, for consumers of every
  * protocol. Leases, delays and redelivery delays all keep a message back until its time on the cluster's clock; Artemis'
  * own schedule, which goes by the wall clock and persists nothing of a paged message, is never used.
- *
- * <p>Messages under a lease are not in delivery as Artemis understands it, so that they do not stop the reading of pages.
+ * Messages under a lease are not in delivery as Artemis understands it, so that they do not stop the reading of pages.
  */
 public final class GateQueue extends QueueImpl implements Traced, DeadLetterSource {
     private final ActiveMQServer server;
@@ -235,12 +234,13 @@ public final class GateQueue extends QueueImpl implements Traced, DeadLetterSour
             own.commit();
             return;
         }
+        var leaving = trace.leaving(ref, reason, consumer);
         // in this order: after a crash between the two the record is an orphan, which loading drops
         super.acknowledge(tx, ref, reason, consumer, delivering);
         if (lease.isPresent()) {
             leases.end(tx, lease.get());
         }
-        trace.left(tx, ref, reason, consumer);
+        leaving.ifPresent(event -> trace.left(tx, event));
     }
 
     /** An acknowledgement of a prepared transaction, read from the journal; the lease record is in it already. */

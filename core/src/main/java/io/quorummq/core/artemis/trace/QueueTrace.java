@@ -6,6 +6,7 @@ import io.quorummq.core.trace.Stage;
 import io.quorummq.core.trace.TraceEvent;
 import io.quorummq.core.trace.TracedMessage;
 import java.time.Instant;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.core.server.MessageReference;
@@ -70,18 +71,20 @@ public final class QueueTrace {
         }
     }
 
-    /** The message was acknowledged, which is not durable yet. */
-    public void left(
-            @Nullable Transaction tx, MessageReference ref, AckReason reason, @Nullable ServerConsumer consumer) {
+    /** Asked before the acknowledgement: properties that are decoded after it stay charged to the address for good. */
+    public Optional<TraceEvent> leaving(MessageReference ref, AckReason reason, @Nullable ServerConsumer consumer) {
         if (!isOn()) {
-            return;
+            return Optional.empty();
         }
         var departure = departure(ref, reason);
-        var stage = departure.stage();
-        if (stage != null) {
-            var event = event(stage, ref, consumer == null ? client() : engine.nameOf(consumer), departure.detail());
-            recorder.whenDurable(tx, () -> recorder.record(event), () -> {});
-        }
+        return Optional.ofNullable(departure.stage())
+                .map(stage ->
+                        event(stage, ref, consumer == null ? client() : engine.nameOf(consumer), departure.detail()));
+    }
+
+    /** The message was acknowledged, which is not durable yet. */
+    public void left(@Nullable Transaction tx, TraceEvent leaving) {
+        recorder.whenDurable(tx, () -> recorder.record(leaving), () -> {});
     }
 
     private Departure departure(MessageReference ref, AckReason reason) {

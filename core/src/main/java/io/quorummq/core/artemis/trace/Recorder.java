@@ -27,11 +27,13 @@ final class Recorder {
     private final ActiveMQServer server;
     private final InstantSource clock;
     private final Consumer<TraceEvent> log;
+    private final Consumer<List<TraceEvent>> drop;
 
     /** Of messages that are being stored, by their numbers. */
     private final Map<Long, List<TraceEvent>> arriving = new ConcurrentHashMap<>();
 
-    Recorder(ActiveMQServer server, InstantSource clock, Consumer<TraceEvent> log) {
+    Recorder(ActiveMQServer server, InstantSource clock, Consumer<TraceEvent> log, Consumer<List<TraceEvent>> drop) {
+        this.drop = drop;
         this.server = server;
         this.clock = clock;
         this.log = log;
@@ -55,9 +57,13 @@ final class Recorder {
         }
     }
 
-    /** The message is about to be stored. */
+    /** The message is about to be stored, perhaps by a transaction of millions. */
     void arrives(long message, List<TraceEvent> events) {
-        arriving.put(message, events);
+        if (arriving.size() < TraceLog.WAITING_MAX) {
+            arriving.put(message, events);
+        } else {
+            drop.accept(events);
+        }
     }
 
     boolean isArriving(long message) {

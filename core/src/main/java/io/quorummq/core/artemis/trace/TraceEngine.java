@@ -53,7 +53,8 @@ public final class TraceEngine implements EnginePart, Traces {
         this.topics = topics;
         this.settings = settings;
         this.clock = clock;
-        this.recorder = new Recorder(server, clock, this::add);
+        this.recorder = new Recorder(
+                server, clock, this::add, events -> Objects.requireNonNull(log).drop(events));
     }
 
     /** That of a queue which is being made, and tells whether its own attributes ask for one. */

@@ -11,6 +11,7 @@ import io.quorummq.core.trace.TraceSearch;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -38,6 +39,7 @@ final class TraceLog {
     private final BooleanSupplier isDiskFull;
     private final Executor executor;
     private final InstantSource clock;
+    private volatile long droppedSince;
     private boolean isFailing;
     private boolean isClosed;
 
@@ -57,10 +59,19 @@ final class TraceLog {
 
     void add(TraceEvent event) {
         if (!waiting.offer(event)) {
-            dropped.incrementAndGet();
+            drop(List.of(event));
         } else if (waiting.size() >= TraceBlock.EVENTS_MAX) {
             writeSoon();
         }
+    }
+
+    /** Counts them as dropped; answers how many were before. */
+    long drop(List<TraceEvent> events) {
+        var before = dropped.getAndAdd(events.size());
+        if (before == 0) {
+            droppedSince = events.get(0).time();
+        }
+        return before;
     }
 
     /** Has what waits written, and what is too old deleted. */
@@ -98,12 +109,12 @@ final class TraceLog {
     private void writeBlock() throws Exception {
         var events = new ArrayList<TraceEvent>();
         waiting.drainTo(events, TraceBlock.EVENTS_MAX);
-        var before = dropped.getAndAdd(events.size()); // until they are written
+        var before = drop(events); // until they are written
         events.forEach(export);
         if (isDiskFull.getAsBoolean()) {
             throw new IOException("the disk is full");
         }
-        segments.append(TraceBlock.encode(events, before), clock.millis());
+        segments.append(TraceBlock.encode(events, before, droppedSince), clock.millis());
         dropped.addAndGet(-before - events.size());
         isFailing = false;
     }

@@ -112,8 +112,10 @@ final class TraceLogTest {
         assertThat(files()).isEmpty();
 
         isDiskFull = false;
+        var full = now;
+        now += 5000;
         add(4, 4);
-        assertThat(find("4", 0).dropped()).isEqualTo(2);
+        assertThat(find("2", full, full).dropped()).isEqualTo(2);
     }
 
     private void add(int first, int last) {
@@ -132,7 +134,11 @@ final class TraceLogTest {
     }
 
     private TracePage find(String id, long from) {
-        var page = log.find(ORDERS, new TraceQuery(id, from, Long.MAX_VALUE, 100, TraceCursor.FIRST));
+        return find(id, from, Long.MAX_VALUE);
+    }
+
+    private TracePage find(String id, long from, long to) {
+        var page = log.find(ORDERS, new TraceQuery(id, from, to, 100, TraceCursor.FIRST));
         write();
         return page.toCompletableFuture().join();
     }

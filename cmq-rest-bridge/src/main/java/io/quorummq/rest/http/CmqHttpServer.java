@@ -117,12 +117,19 @@ public final class CmqHttpServer implements AutoCloseable {
     }
 
     private static SslContextFactory.Server tls(Endpoint endpoint, RestSettings settings) {
-        var keyStore = settings.keyStore().map(Path::toString).orElseThrow();
+        return tls(
+                endpoint,
+                settings.keyStore().orElseThrow(),
+                settings.keyStorePassword().orElseThrow());
+    }
+
+    /** TLS by the certificate in a PKCS12 file; throws {@link EndpointException} when that cannot be used. */
+    public static SslContextFactory.Server tls(Endpoint endpoint, Path keyStore, String password) {
         var tls = new SslContextFactory.Server();
         tls.setKeyStoreType("PKCS12");
         try {
-            tls.setKeyStorePath(keyStore);
-            tls.setKeyStorePassword(settings.keyStorePassword().orElseThrow());
+            tls.setKeyStorePath(keyStore.toString());
+            tls.setKeyStorePassword(password);
             tls.start();
         } catch (Exception e) {
             throw new EndpointException(endpoint, "key store " + keyStore + ": " + e.getMessage(), e);

@@ -19,9 +19,11 @@ import org.jspecify.annotations.Nullable;
 public final class ClusterClient {
     private final Map<String, NodeAddress> nodes = new LinkedHashMap<>();
     private final Peers peers;
+    private final @Nullable String user;
 
-    private ClusterClient(Map<String, NodeAddress> nodes, Peers peers) {
+    private ClusterClient(Map<String, NodeAddress> nodes, Peers peers, @Nullable String user) {
         this.nodes.putAll(nodes);
+        this.user = user;
         this.peers = peers;
     }
 
@@ -34,6 +36,12 @@ public final class ClusterClient {
         nodes.put(cluster.self(), own);
         nodes.putAll(cluster.others());
         this.peers = peers;
+        this.user = null;
+    }
+
+    /** The same, telling the nodes who asks. */
+    ClusterClient by(String name) {
+        return new ClusterClient(nodes, peers, name);
     }
 
     /**
@@ -43,7 +51,7 @@ public final class ClusterClient {
      */
     public <T> T callOwn(ClusterRequest request, Duration limit, Function<byte[], T> reader) {
         var own = nodes.entrySet().iterator().next();
-        return new ClusterClient(Map.ofEntries(own), peers).call(request, limit, reader);
+        return new ClusterClient(Map.ofEntries(own), peers, user).call(request, limit, reader);
     }
 
     /**
@@ -53,12 +61,13 @@ public final class ClusterClient {
      * @throws ClusterException if nobody answers, or the answer is no
      */
     public <T> T call(ClusterRequest request, Duration limit, Function<byte[], T> reader) {
+        var sent = user == null ? request : request.with(ClusterRequest.BY, user);
         ClusterException refusal = null;
         var absent = new ArrayList<String>();
         for (var node : nodes.entrySet()) {
             var name = node.getKey() + " (" + node.getValue() + ")";
             try {
-                var answer = peers.call(node.getValue(), ClusterRequest.SERVICE, request.bytes(), limit)
+                var answer = peers.call(node.getValue(), ClusterRequest.SERVICE, sent.bytes(), limit)
                         .get();
                 return read(name, answer, reader);
             } catch (ExecutionException e) {

@@ -55,6 +55,9 @@ public record ClusterRequest(String command, Map<String, String> arguments) {
     public static final String SECRET_KEY = "secretKey";
     /** Names with commas between them. */
     public static final String ROLES = "roles";
+    /** Who asks, in words, for the audit log; any request may have it. */
+    public static final String BY = "by";
+
     /** Of any value. */
     public static final String DROP_OLDER_KEY = "dropOlderKey";
 

@@ -23,7 +23,8 @@ public final class PeerConnector implements ClusterConnector {
         try {
             var calls =
                     new PeerCalls(cluster.clusterId(), TlsFiles.in(home.tls()).orElse(null), Runnable::run);
-            return new PeerSession(new ClusterClient(cluster, own(home, cluster), calls), cluster, calls);
+            var user = System.getProperty("user.name") + " (command line of " + cluster.self() + ")";
+            return new PeerSession(new ClusterClient(cluster, own(home, cluster), calls).by(user), cluster, calls);
         } catch (IOException e) {
             throw new ConfigurationException("TLS between nodes: " + e.getMessage(), e);
         }

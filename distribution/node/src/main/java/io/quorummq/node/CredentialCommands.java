@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.quorummq.cluster.ClusterRequest;
 import io.quorummq.cluster.CredentialChange;
 import io.quorummq.cluster.CredentialListing;
+import io.quorummq.core.Audit;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.CredentialException;
 import io.quorummq.node.LeaderBroker.Serving;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Changes who may use the cluster, and as what. Refuses with {@link PeerRefusal}, and then nothing was done. */
 final class CredentialCommands {
+
     private static final byte[] DONE = "{}".getBytes(UTF_8);
 
     private final ClusterCredentials credentials;
@@ -36,16 +38,18 @@ final class CredentialCommands {
                 case ClusterRequest.CREDENTIAL_LIST ->
                     CompletableFuture.completedFuture(new CredentialListing(credentials.list()).bytes());
                 case ClusterRequest.CREDENTIAL_ADD, ClusterRequest.CREDENTIAL_ADD_WITH_ROLES ->
-                    write(serving, credentials.with(added(request)));
+                    write(request, serving, credentials.with(added(request)));
                 case ClusterRequest.CREDENTIAL_SET -> {
                     var change = CredentialChange.of(request);
                     requireLevel();
                     requirePermissions(change.roles());
                     yield write(
-                            serving, credentials.changed(request.argument(ClusterRequest.SECRET_ID), change::applyTo));
+                            request,
+                            serving,
+                            credentials.changed(request.argument(ClusterRequest.SECRET_ID), change::applyTo));
                 }
                 case ClusterRequest.CREDENTIAL_REMOVE ->
-                    write(serving, credentials.without(request.argument(ClusterRequest.SECRET_ID)));
+                    write(request, serving, credentials.without(request.argument(ClusterRequest.SECRET_ID)));
                 default -> throw new PeerRefusal("unknown command '" + request.command() + "'");
             };
         } catch (CredentialException e) {
@@ -80,9 +84,25 @@ final class CredentialCommands {
         }
     }
 
-    private static CompletableFuture<byte[]> write(Serving serving, String text) throws IOException {
+    private static CompletableFuture<byte[]> write(ClusterRequest request, Serving serving, String text)
+            throws IOException {
         return serving.files()
                 .replace(ClusterFiles.CREDENTIALS, UTF_8.encode(text))
-                .thenApply(written -> DONE);
+                .thenApply(written -> {
+                    Audit.log(
+                            request.arguments().getOrDefault(ClusterRequest.BY, "somebody (command line)"),
+                            inWords(request));
+                    return DONE;
+                });
+    }
+
+    /** What was done to whom; never a key. */
+    private static String inWords(ClusterRequest request) {
+        var change = CredentialChange.of(request);
+        return request.command()
+                + " " + request.argument(ClusterRequest.SECRET_ID)
+                + (change.roles() == null ? "" : ", roles " + change.roles())
+                + (change.isOlderKeyDropped() ? ", older key dropped" : "")
+                + (change.newKey() == null ? "" : ", new key");
     }
 }

@@ -32,7 +32,12 @@ final class CredentialCommands {
         this.hasPermissions = hasPermissions;
     }
 
-    CompletableFuture<byte[]> perform(ClusterRequest request, Serving serving) throws PeerRefusal, IOException {
+    synchronized CompletableFuture<byte[]> perform(ClusterRequest request, Serving serving)
+            throws PeerRefusal, IOException {
+        // The whole file is written anew: it must have the change before this one, which may still be under way.
+        if (!request.command().equals(ClusterRequest.CREDENTIAL_LIST)) {
+            serving.files().sync();
+        }
         try {
             return switch (request.command()) {
                 case ClusterRequest.CREDENTIAL_LIST ->

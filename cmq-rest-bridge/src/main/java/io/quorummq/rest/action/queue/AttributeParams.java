@@ -71,6 +71,8 @@ final class AttributeParams {
         if (policy.isPresent()) {
             var target = cmqQueue.deadLetterQueueId().orElseThrow();
             members.put("deadLetterPolicy", DeadLetterParams.toJson(policy.get(), target));
+            // CMQ has no such member: its policy is set by the name of the queue and answered with the id alone.
+            members.put("deadLetterTarget", policy.get().target().value());
         }
         return members;
     }

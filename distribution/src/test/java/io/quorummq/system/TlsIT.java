@@ -38,7 +38,7 @@ final class TlsIT {
     @BeforeAll
     static void start(@TempDir Path temporary) throws Exception {
         directory = temporary;
-        keyStore = makeKeyStore();
+        keyStore = TestKeyStore.make(directory, PASSWORD);
         httpsPort = freePort();
         tlsPort = freePort();
         var acceptor = "<acceptor name=\"tls\">tcp://127.0.0.1:" + tlsPort + "?protocols=CORE,AMQP;sslEnabled=true;"
@@ -138,34 +138,6 @@ final class TlsIT {
 
     private static String property(String key, String value) {
         return "<property key=\"" + key + "\" value=\"" + value + "\"/>";
-    }
-
-    private static Path makeKeyStore() throws Exception {
-        var file = directory.resolve("server.p12");
-        var keytool = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "keytool")
-                                .toString(),
-                        "-genkeypair",
-                        "-alias",
-                        "server",
-                        "-keyalg",
-                        "EC",
-                        "-dname",
-                        "CN=localhost",
-                        "-ext",
-                        "SAN=dns:localhost,ip:127.0.0.1",
-                        "-storetype",
-                        "PKCS12",
-                        "-keystore",
-                        file.toString(),
-                        "-storepass",
-                        PASSWORD)
-                .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                .start();
-        assertThat(keytool.waitFor(30, TimeUnit.SECONDS)).isTrue();
-        assertThat(keytool.exitValue()).isZero();
-        return file;
     }
 
     private static int freePort() throws IOException {

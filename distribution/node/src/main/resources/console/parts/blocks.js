@@ -1,0 +1,41 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+
+import { NONE } from "../format.js";
+import { html } from "../lib/preact.js";
+import { link } from "../route.js";
+import { Problem } from "./notices.js";
+
+export function Heading({ title, about, children }) {
+  return html`
+    <div class="row">
+      <div class="grow"><h1>${title}</h1>${about && html`<p class="muted">${about}</p>`}</div>
+      <div class="row">${children}</div>
+    </div>`;
+}
+
+export function Card({ title, children }) {
+  return html`<section class="card stack">${title && html`<h2>${title}</h2>`}${children}</section>`;
+}
+
+/** Shows what its child, a function, makes of a query's answer, once there is one. */
+export function Answered({ query: { data, error }, children }) {
+  // A node that is gone is told once, above the screen.
+  const isTold = error?.status === 0 && data;
+  return html`
+    <${Problem} error=${!isTold && error} />
+    ${data ? children(data) : !error && html`<p class="empty">Loading…</p>`}`;
+}
+
+/** Names with their values. */
+export function Facts({ of, look = "facts" }) {
+  const fact = ([name, value]) => html`<div><dt>${name}</dt><dd>${value === "" ? NONE : value}</dd></div>`;
+  return html`<dl class=${look}>${Object.entries(of).map(fact)}</dl>`;
+}
+
+export function badge(text, tone = "") {
+  return html`<span class="badge ${tone}">${text}</span>`;
+}
+
+export function queueLink(name) {
+  return name && html`<a href=${link("queue", { name })}>${name}</a>`;
+}

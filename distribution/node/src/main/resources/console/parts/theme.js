@@ -1,0 +1,19 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+
+import { html } from "../lib/preact.js";
+
+const page = document.documentElement;
+page.style.colorScheme = localStorage.getItem("theme") ?? "";
+
+/** Back at the system's choice, the page follows the system again. */
+function toggle() {
+  const system = matchMedia("(prefers-color-scheme: dark)").matches ? "dark" : "light";
+  const next = (page.style.colorScheme || system) === "dark" ? "light" : "dark";
+  page.style.colorScheme = next === system ? "" : next;
+  localStorage.setItem("theme", page.style.colorScheme);
+  dispatchEvent(new Event("themechange"));
+}
+
+export function ThemeSwitch() {
+  return html`<button onClick=${toggle} aria-label="Dark or light" title="Dark or light">◐</button>`;
+}

@@ -1,0 +1,50 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+
+import { call } from "./api.js";
+import { useLayoutEffect, useState } from "./lib/preact.js";
+import { useWindowEvent } from "./route.js";
+
+const POLL_MILLIS = 2000;
+
+/** Has everything on the screen asked for again. */
+export function refresh() {
+  dispatchEvent(new Event("refresh"));
+}
+
+/** The newest answer to an action, as { data, error }. A live one is asked again and again while the page is seen. */
+export function useQuery(action, parameters = {}, { live = true } = {}) {
+  const question = JSON.stringify([action, parameters]);
+  const [state, setState] = useState({});
+  const [round, setRound] = useState(0);
+  useWindowEvent("refresh", () => setRound(round + 1));
+  useLayoutEffect(() => {
+    let isWanted = true;
+    let timer;
+    const later = () => {
+      timer = setTimeout(() => (document.hidden ? later() : ask()), POLL_MILLIS);
+    };
+    const ask = async () => {
+      const { data, error } = await call(action, parameters).then(
+        (data) => ({ data }),
+        (error) => ({ error }),
+      );
+      if (!isWanted) {
+        return;
+      }
+      setState((before) => ({
+        question,
+        error,
+        data: error?.isPassing && before.question === question ? before.data : data,
+      }));
+      if (live || error?.isPassing) {
+        later();
+      }
+    };
+    ask();
+    return () => {
+      isWanted = false;
+      clearTimeout(timer);
+    };
+  }, [question, round]);
+  return state;
+}

@@ -1,0 +1,76 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+
+import { call } from "../api.js";
+import { count, time } from "../format.js";
+import { html } from "../lib/preact.js";
+import { openDialog } from "../parts/dialog.js";
+import { Field } from "../parts/form.js";
+import { useQuery } from "../query.js";
+import { link } from "../route.js";
+
+function askToSend({ queueName }) {
+  openDialog({
+    title: `Send to ${queueName}`,
+    submit: "Send",
+    body: html`<${Field} label="Body" name="msgBody" as="textarea" rows="8" required />`,
+    perform: ({ msgBody }) => call("PutMessage", { queueName, msgBody }).then(({ msgId }) => `Sent message ${msgId}.`),
+  });
+}
+
+function askToPurge({ queueName, messages }) {
+  openDialog({
+    title: `Purge ${queueName}`,
+    submit: "Purge",
+    danger: true,
+    body: html`<p>This deletes all that it has, now ${count(messages, "message")}, for good. The queue stays.</p>`,
+    perform: () => call("PurgeQueue", { queueName }).then(({ msgCount }) => `Purged ${count(msgCount, "message")}.`),
+  });
+}
+
+function askToDelete({ queueName, messages }) {
+  openDialog({
+    title: `Delete ${queueName}`,
+    submit: "Delete",
+    danger: true,
+    body: html`<p>This deletes the queue with its ${count(messages, "message")}, for good.</p>`,
+    perform: async () => {
+      await call("RemoveQueue", { queueName });
+      location.assign(link("queues"));
+      return `Deleted ${queueName}.`;
+    },
+  });
+}
+
+async function previewRewind(queueName, since) {
+  const rewind = { queueName, startConsumeTime: Math.floor(new Date(since) / 1000) };
+  const { msgCount, consumers } = await call("RewindQueue", { ...rewind, dryRun: 1 });
+  openDialog({
+    title: `Rewind ${queueName} to ${time(rewind.startConsumeTime * 1000)}`,
+    submit: "Rewind",
+    body: html`<p>${count(msgCount, "message")} will come again. The queue has ${count(consumers, "consumer")}.</p>`,
+    perform: () => call("RewindQueue", rewind).then(() => `Rewound ${queueName}.`),
+  });
+}
+
+/** There for a queue that keeps what was consumed. */
+function RewindButton({ queueName, timeMillis }) {
+  const { data } = useQuery("GetQueueAttributes", { queueName }, { live: false });
+  const ago = (seconds) => time(timeMillis - seconds * 1000);
+  const ask = () =>
+    openDialog({
+      title: `Rewind ${queueName}`,
+      submit: "Preview",
+      body: html`<${Field} label="Deliver again what was sent since" name="since" type="datetime-local" step="1" required
+        initial=${ago(Math.min(600, data.rewindSeconds / 2))} hint="Back to ${ago(data.rewindSeconds)} at most." />`,
+      perform: ({ since }) => previewRewind(queueName, since),
+    });
+  return data?.rewindSeconds > 0 && html`<button onClick=${ask}>Rewind…</button>`;
+}
+
+export function QueueButtons({ queue, timeMillis }) {
+  return html`
+    ${queue.queueId && html`<${RewindButton} queueName=${queue.queueName} timeMillis=${timeMillis} />`}
+    <button class="danger" onClick=${() => askToPurge(queue)}>Purge…</button>
+    <button class="danger" onClick=${() => askToDelete(queue)}>Delete…</button>
+    <button class="primary" onClick=${() => askToSend(queue)}>Send…</button>`;
+}

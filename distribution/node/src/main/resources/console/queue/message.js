@@ -1,0 +1,78 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+
+import { bytes, hexDump, indentedJson, time } from "../format.js";
+import { html, useState } from "../lib/preact.js";
+import { Facts } from "../parts/blocks.js";
+import { openDialog } from "../parts/dialog.js";
+import { MoveButtons } from "../parts/moves.js";
+import { Problem } from "../parts/notices.js";
+import { figures, Table } from "../parts/table.js";
+import { useQuery } from "../query.js";
+
+const BODY_LENGTH_MAX = 65_536;
+const HISTORY = [
+  { title: "Given up by", cell: (row) => row.queueName, look: "name" },
+  { title: "Reason", cell: (row) => row.reason, look: "text" },
+  { title: "At", cell: (row) => time(row.timeMillis) },
+  figures("Attempts", (row) => row.attempts),
+];
+
+/** Of a dead letter, those that made it one: where it is kept, nobody has received it. */
+export function attemptsOf({ attempts, sourceQueue, history }) {
+  return (sourceQueue && history?.at(-1)?.attempts) || attempts;
+}
+
+function Body({ message: { body, bodyEncoding, bodyCut } }) {
+  const [chosen, choose] = useState(null);
+  const isText = bodyEncoding === "text";
+  const octets = isText ? new TextEncoder().encode(body) : Uint8Array.from(atob(body), (char) => char.charCodeAt(0));
+  const text = isText ? body : new TextDecoder().decode(octets);
+  const views = { Text: text, JSON: indentedJson(text), Hex: hexDump(octets) };
+  const plain = isText ? "Text" : "Hex";
+  const view = chosen ?? (views.JSON ? "JSON" : plain);
+  const button = (name) => html`
+    <button aria-pressed=${name === view} disabled=${views[name] === null} onClick=${() => choose(name)}>
+      ${name}
+    </button>`;
+  return html`
+    <div class="row"><h3 class="grow">${bodyCut ? "Beginning of the body" : "Body"}</h3>${Object.keys(views).map(button)}</div>
+    <pre tabindex="0" class=${view === "Hex" ? "" : "wrap"}>${views[view]}</pre>`;
+}
+
+function Message({ place, listed }) {
+  const selection = { queueName: place.queueName, msgId: [listed.msgId] };
+  const { data, error } = useQuery(
+    "BrowseMessages",
+    { ...place, ...selection, limit: 1, bodyLength: BODY_LENGTH_MAX },
+    { live: false },
+  );
+  const message = data?.msgList[0] ?? listed;
+  const headers = {
+    Enqueued: time(message.enqueuedMillis),
+    "Sent as": message.sentId,
+    Attempts: attemptsOf(message),
+    Size: bytes(message.size),
+    ...message.headers,
+  };
+  const buttons = html`<${MoveButtons} what="message ${listed.msgId}" selection=${selection}
+    areDead=${Boolean(message.sourceQueue)} />`;
+  return html`
+    <${Problem} error=${error} />
+    ${data?.msgList.length === 0 && html`<p class="notice">It was not found again: this is what the list had.</p>`}
+    <${Body} message=${message} />
+    <div class="columns">
+      <section><h3>Headers</h3><${Facts} of=${headers} /></section>
+      <section><h3>Properties</h3><${Facts} of=${message.properties} /></section>
+    </div>
+    ${message.history?.length > 0 && html`<h3>History</h3><${Table} columns=${HISTORY} rows=${message.history} />`}
+    ${place.state === "visible" && buttons}`;
+}
+
+/** Shows all of a message of a list; `place` is { queueName, state }. */
+export function openMessage(place, listed) {
+  openDialog({
+    title: `Message ${listed.msgId}`,
+    wide: true,
+    body: html`<${Message} place=${place} listed=${listed} />`,
+  });
+}

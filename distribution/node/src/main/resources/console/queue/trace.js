@@ -1,0 +1,41 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+
+import { count, time } from "../format.js";
+import { html } from "../lib/preact.js";
+import { Answered, badge, Card } from "../parts/blocks.js";
+import { Field, Form } from "../parts/form.js";
+import { Table } from "../parts/table.js";
+import { refresh, useQuery } from "../query.js";
+import { link, refine } from "../route.js";
+
+const TONES = { delivered: "accent", deleted: "good", returned: "warn", expired: "bad", "dead-lettered": "bad" };
+const COLUMNS = [
+  { title: "At", cell: (event) => `${time(event.timeMillis)}.${String(event.timeMillis).slice(-3)}` },
+  { title: "Stage", cell: (event) => badge(event.stage, TONES[event.stage]) },
+  { title: "Message", cell: (event) => event.msgId },
+  { title: "Client", cell: (event) => event.client, look: "text" },
+  { title: "Detail", cell: (event) => event.detail, look: "text" },
+];
+
+export function Trace({ queue: { queueName }, parameters }) {
+  const { msgId = "", since = "", cursor } = parameters;
+  const startTime = since && Math.floor(new Date(since) / 1000);
+  const query = useQuery("QueryMessageTrace", { queueName, msgId, startTime, cursor }, { live: false });
+  const search = (values) => {
+    refine({ ...values, cursor: "" });
+    refresh();
+  };
+  const events = ({ eventList, droppedEvents, nextCursor }) => html`
+    ${droppedEvents > 0 && html`<p class="notice warn">${count(droppedEvents, "event")} could not be recorded.</p>`}
+    <${Table} columns=${COLUMNS} rows=${eventList}
+      empty=${nextCursor ? "None so far." : "No events. They are recorded while Trace is on, under Attributes."} />
+    ${nextCursor && html`<a href=${link("queue", { ...parameters, cursor: nextCursor })}>Later events</a>`}`;
+  return html`
+    <${Card}>
+      <${Form} look="filters" submit="Search" onSubmit=${search}>
+        <${Field} label="Id or JMSMessageID" name="msgId" type="search" initial=${msgId} />
+        <${Field} label="Since" name="since" type="datetime-local" initial=${since} />
+      <//>
+      <${Answered} query=${query}>${events}<//>
+    <//>`;
+}

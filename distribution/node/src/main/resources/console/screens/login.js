@@ -1,0 +1,25 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+
+import { call } from "../api.js";
+import { html, useLayoutEffect } from "../lib/preact.js";
+import { Card } from "../parts/blocks.js";
+import { Field, Form } from "../parts/form.js";
+
+export function Login({ notice, onLogIn }) {
+  useLayoutEffect(() => {
+    document.title = "QuorumMQ";
+    document.querySelector("input").focus();
+  }, []);
+  return html`
+    <main class="login">
+      <h1 class="brand"><img src="icon.svg" alt="" />QuorumMQ</h1>
+      ${notice && html`<p class="notice" role="status">${notice}</p>`}
+      <${Card}>
+        <${Form} submit="Log in" onSubmit=${(values) => call("LogIn", values).then(onLogIn)}>
+          <${Field} label="User (secretId)" name="user" autocomplete="username" required />
+          <${Field} label="Key (secretKey)" name="key" type="password" autocomplete="current-password" required />
+        <//>
+      <//>
+      <p class="muted">The first credential is in <code>etc/credential</code> of the node's home.</p>
+    </main>`;
+}

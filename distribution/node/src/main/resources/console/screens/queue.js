@@ -1,0 +1,44 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+
+import { html } from "../lib/preact.js";
+import { Activity } from "../parts/activity.js";
+import { Answered, Heading } from "../parts/blocks.js";
+import { useQuery } from "../query.js";
+import { Attributes } from "../queue/attributes.js";
+import { QueueButtons } from "../queue/buttons.js";
+import { Consumers } from "../queue/consumers.js";
+import { Messages } from "../queue/messages.js";
+import { Trace } from "../queue/trace.js";
+import { link } from "../route.js";
+
+const TABS = [
+  { id: "activity", title: "Activity", view: Consumers },
+  { id: "messages", title: "Messages", view: Messages },
+  { id: "attributes", title: "Attributes", view: Attributes },
+  { id: "trace", title: "Trace", view: Trace, needsCmq: true },
+];
+
+function Found({ queue, timeMillis, parameters }) {
+  const name = queue.queueName;
+  const tabs = TABS.filter((tab) => queue.queueId || !tab.needsCmq);
+  const open = tabs.find((tab) => tab.id === parameters.tab) ?? TABS[0];
+  const entry = (tab) =>
+    html`<a href=${link("queue", { name, tab: tab.id })} aria-current=${tab === open}>${tab.title}</a>`;
+  const topic = html`subscription to <a href=${link("topic", { name: queue.address })}>${queue.address}</a>`;
+  return html`
+    <${Heading} title=${name} about=${queue.kind === "subscription" ? topic : queue.kind}>
+      <${QueueButtons} queue=${queue} timeMillis=${timeMillis} />
+    <//>
+    <nav class="tabs" aria-label="Views of the queue">${tabs.map(entry)}</nav>
+    <${Activity} counts=${{ ...queue, timeMillis }} charts=${open === TABS[0]} />
+    <${open.view} queue=${queue} parameters=${parameters} />`;
+}
+
+export function Queue({ parameters }) {
+  const query = useQuery("DescribeQueues", { queueName: parameters.name });
+  const shown = ({ queueList: [queue], timeMillis }) =>
+    queue
+      ? html`<${Found} queue=${queue} timeMillis=${timeMillis} parameters=${parameters} />`
+      : html`<${Heading} title=${parameters.name} about="There is no such queue, or you may not see it." />`;
+  return html`<${Answered} query=${query}>${shown}<//>`;
+}

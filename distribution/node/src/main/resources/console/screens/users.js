@@ -1,0 +1,99 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+
+import { call } from "../api.js";
+import { html } from "../lib/preact.js";
+import { badge, Facts, Heading } from "../parts/blocks.js";
+import { openDialog } from "../parts/dialog.js";
+import { Field } from "../parts/form.js";
+import { List, page } from "../parts/list.js";
+import { figures } from "../parts/table.js";
+import { useQuery } from "../query.js";
+
+const withCommas = (roles = "") =>
+  roles
+    .split(/[\s,]+/)
+    .filter(Boolean)
+    .join();
+
+function rolesField(roles) {
+  return html`<${Field} label="Roles" name="roles" initial=${roles.join(", ")}
+    hint="As broker.xml names them, with commas between. quorummq-admin may do everything." />`;
+}
+
+function askToAdd(hasPermissions) {
+  openDialog({
+    title: "New user",
+    submit: "Add",
+    body: html`
+      <${Field} label="Name" name="user" placeholder="made up for you"
+        hint="Only names that begin with AKID can sign HTTP requests." />
+      ${hasPermissions && rolesField([])}`,
+    perform: async (values) => {
+      const { user, key } = await call("AddUser", { user: values.user, roles: withCommas(values.roles) });
+      const facts = { User: html`<code>${user}</code>`, Key: html`<code>${key}</code>` };
+      openDialog({
+        title: "Copy the key now",
+        body: html`<p>The console never shows it again.</p><${Facts} of=${facts} />`,
+      });
+    },
+  });
+}
+
+function askForRoles({ user, roles }) {
+  openDialog({
+    title: `Roles of ${user}`,
+    submit: "Save",
+    body: html`${rolesField(roles)}<p>Without a role it may do nothing. Connections that lose one are closed.</p>`,
+    perform: (values) =>
+      call("SetRoles", { user, roles: withCommas(values.roles) }).then(() => `Saved the roles of ${user}.`),
+  });
+}
+
+function askToRemove({ user }) {
+  openDialog({
+    title: `Remove ${user}`,
+    submit: "Remove",
+    danger: true,
+    body: html`<p>Its connections and sessions end at once.</p>`,
+    perform: () => call("RemoveUser", { user }).then(() => `Removed ${user}.`),
+  });
+}
+
+function rolesOf({ roles, administrator }) {
+  const without = administrator ? badge("none given: may do everything", "warn") : "none";
+  return roles.length === 0 ? without : html`<div class="row">${roles.map((role) => badge(role))}</div>`;
+}
+
+/** Credentials are one small file, which comes whole. */
+function pageOf({ userList }) {
+  const { searchWord = "", offset, limit } = page();
+  const found = userList.filter(({ user, roles }) =>
+    `${user} ${roles}`.toLowerCase().includes(searchWord.toLowerCase()),
+  );
+  return { userList: found.slice(offset, offset + limit), totalCount: found.length };
+}
+
+export function Users({ session }) {
+  const { data, error } = useQuery("DescribeUsers");
+  const buttons = (row) => html`
+    <div class="row end">
+      ${data.hasPermissions && html`<button onClick=${() => askForRoles(row)}>Roles…</button>`}
+      <button class="danger" disabled=${row.user === session.user} onClick=${() => askToRemove(row)}>Remove…</button>
+    </div>`;
+  const columns = [
+    { title: "User", cell: (row) => row.user, look: "name" },
+    { title: "Roles", cell: rolesOf, look: "text" },
+    figures("Keys", (row) => row.keys),
+    { cell: buttons, look: "buttons" },
+  ];
+  const about =
+    data?.hasPermissions === false
+      ? "broker.xml has no <security-settings>, so every user may do everything."
+      : "The same credentials for all protocols. broker.xml says what each role may do.";
+  return html`
+    <${Heading} title="Users" about=${about}>
+      ${data && html`<button class="primary" onClick=${() => askToAdd(data.hasPermissions)}>New user…</button>`}
+    <//>
+    <${List} query=${{ data: data && pageOf(data), error }} list="userList" columns=${columns}
+      keyOf=${(row) => row.user} />`;
+}

@@ -97,10 +97,14 @@
         <!-- Where topics may push to beside public addresses, as 10.20.0.0/16, 192.168.1.7 -->
         <property key="push-allowed-networks" value="${quorummq.push.allowed.networks:}"/>
       </broker-plugin>
-      <!-- Health and metrics, without a login: keep it on loopback or behind a firewall. -->
+      <!-- Health and metrics, without a login: keep it on loopback or behind a firewall.
+           The console is here too; off loopback it needs https-port and a PKCS12 key store. -->
       <broker-plugin class-name="io.quorummq.admin.AdminPlugin">
         <property key="host" value="${quorummq.admin.host:127.0.0.1}"/>
         <property key="port" value="${quorummq.admin.port:9090}"/>
+        <property key="https-port" value="${quorummq.admin.https.port:}"/>
+        <property key="key-store" value="${quorummq.admin.key.store:}"/>
+        <property key="key-store-password" value="${quorummq.admin.key.store.password:}"/>
       </broker-plugin>
     </broker-plugins>
   </core>

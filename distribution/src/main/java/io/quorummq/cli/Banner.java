@@ -49,6 +49,10 @@ final class Banner {
             out.printf("  %-9s  %s%n", acceptor.name(), ClientAddress.of(acceptor));
         }
         out.println("  admin      " + ClientAddress.of(node.adminEndpoint()));
+        out.println("  console    "
+                + node.consoleUrl()
+                        .map(url -> ClientAddress.of(url) + url.getPath())
+                        .orElse("closed: off loopback it needs 'https-port' of AdminPlugin in broker.xml"));
         var credentials = node.credentials();
         credentials.stream()
                 .filter(Credential::canSign)

@@ -57,7 +57,7 @@ public final class AdminResource {
                 Status.NOT_FOUND,
                 JSON,
                 "{\"error\":\"no such page\",\"pages\":"
-                        + "[\"/health/live\",\"/health/ready\",\"/health/leader\",\"/metrics\"]}");
+                        + "[\"/health/live\",\"/health/ready\",\"/health/leader\",\"/metrics\",\"/console/\"]}");
     }
 
     private static Response health(String name, boolean isSo) {

@@ -1,13 +1,21 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.admin;
 
+import io.quorummq.admin.console.Console;
+import io.quorummq.core.ConfigurationException;
+import io.quorummq.rest.http.Endpoint;
 import io.quorummq.rest.http.JerseyResources;
+import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.net.URI;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.HttpMethod;
 import org.eclipse.jetty.http.HttpStatus;
 import org.eclipse.jetty.io.Content;
+import org.eclipse.jetty.server.AbstractConnectionFactory;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.HttpConfiguration;
 import org.eclipse.jetty.server.HttpConnectionFactory;
@@ -16,11 +24,13 @@ import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.server.ServerConnector;
 import org.eclipse.jetty.util.Callback;
+import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.eclipse.jetty.util.thread.QueuedThreadPool;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Serves {@code /health/live}, {@code /health/ready}, {@code /health/leader} and {@code /metrics} over plain HTTP and
- * without a login, by a handful of threads of its own, so that it answers when everything else is busy.
+ * without a login, by a handful of threads of its own, so that it answers when everything else is busy. The console is beside them.
  */
 public final class AdminServer implements AutoCloseable {
     private static final int THREADS_MAX = 6;
@@ -30,63 +40,110 @@ public final class AdminServer implements AutoCloseable {
     private static final int WAITING_CONNECTIONS_MAX = 64;
 
     private final AdminSettings settings;
-    private final Server server;
+    private final ServerConnector plain;
+    private final @Nullable ServerConnector secure;
 
-    /** Not yet listening; the supplier gives Prometheus' text format. */
-    public AdminServer(AdminSettings settings, Health health, Supplier<String> metrics) {
+    /**
+     * Not yet listening.
+     *
+     * @param metrics gives Prometheus' text format
+     * @param console is asked first, and must not keep the thread
+     */
+    public AdminServer(AdminSettings settings, Health health, Supplier<String> metrics, Request.Handler console) {
         this.settings = settings;
+        var resources = new JerseyResources(new AdminResource(health, metrics));
+        plain = connector(new Routes(console, resources), settings.port(), null);
+        secure = settings.https()
+                .map(https -> connector(
+                        new Routes(console, resources), https.endpoint().port(), https.tls()))
+                .orElse(null);
+    }
+
+    /** Each port has its own threads: handshakes do not hold up a probe. */
+    private ServerConnector connector(Handler routes, int port, SslContextFactory.@Nullable Server tls) {
         var threads = new QueuedThreadPool(THREADS_MAX, THREADS_MIN);
         threads.setName("admin");
         threads.setReservedThreads(0);
-        server = new Server(threads);
-        server.setHandler(new ReadOnly(new JerseyResources(new AdminResource(health, metrics))));
-        server.addConnector(connector(settings));
-    }
-
-    private ServerConnector connector(AdminSettings settings) {
+        var server = new Server(threads);
+        server.setHandler(routes);
         var http = new HttpConfiguration();
         http.setSendServerVersion(false);
         http.setRequestHeaderSize(HEADER_BYTES_MAX);
-        var connector = new ServerConnector(server, 1, 1, new HttpConnectionFactory(http));
+        var connector = new ServerConnector(
+                server, 1, 1, AbstractConnectionFactory.getFactories(tls, new HttpConnectionFactory(http)));
         connector.setHost(settings.host());
-        connector.setPort(settings.port());
+        connector.setPort(port);
         connector.setIdleTimeout(IDLE_MILLIS_MAX);
         connector.setAcceptQueueSize(WAITING_CONNECTIONS_MAX);
+        server.addConnector(connector);
         return connector;
     }
 
-    /** Listens from now on. */
+    /** Listens from now on; throws {@link ConfigurationException} when the port with TLS cannot be opened. */
     public void start() throws Exception {
-        server.start();
+        plain.getServer().start();
+        if (secure != null) {
+            try {
+                secure.getServer().start();
+            } catch (IOException e) {
+                throw new ConfigurationException(
+                        "admin: cannot listen on " + uri(secure, true).getAuthority() + ": "
+                                + Objects.requireNonNullElse(e.getCause(), e).getMessage() + "; move 'https-port' of "
+                                + AdminPlugin.class.getName(),
+                        e);
+            }
+        }
     }
 
-    /** Where it listens. */
+    /** Where it listens without TLS. */
     public URI endpoint() {
-        var host = settings.host().contains(":") ? "[" + settings.host() + "]" : settings.host();
-        return URI.create("http://" + host + ":" + settings.port());
+        return uri(plain, false);
+    }
+
+    /** Where a browser finds the console, once this listens; nowhere when that is neither with TLS nor on loopback. */
+    public Optional<URI> console() {
+        if (secure != null) {
+            return Optional.of(uri(secure, true).resolve(Console.PATH));
+        }
+        return Optional.ofNullable(new InetSocketAddress(settings.host(), 0).getAddress())
+                .filter(address -> address.isLoopbackAddress() || address.isAnyLocalAddress())
+                .map(address -> endpoint().resolve(Console.PATH));
+    }
+
+    private URI uri(ServerConnector connector, boolean isTls) {
+        var port = connector.getLocalPort() > 0 ? connector.getLocalPort() : connector.getPort();
+        return new Endpoint(isTls, settings.host(), port).uri(port);
     }
 
     @Override
     public void close() {
         try {
-            server.stop();
+            plain.getServer().stop();
+            if (secure != null) {
+                secure.getServer().stop();
+            }
         } catch (Exception e) {
             throw new IllegalStateException("the admin server did not stop: " + e.getMessage(), e);
         }
     }
 
-    /** Lets in what only reads. */
-    private static final class ReadOnly extends Handler.Abstract {
+    /** Beside the console, lets in what only reads. */
+    private static final class Routes extends Handler.Abstract {
         private static final byte[] NO_BODY = {};
 
+        private final Request.Handler console;
         private final JerseyResources resources;
 
-        ReadOnly(JerseyResources resources) {
+        Routes(Request.Handler console, JerseyResources resources) {
+            this.console = console;
             this.resources = resources;
         }
 
         @Override
-        public boolean handle(Request request, Response response, Callback callback) {
+        public boolean handle(Request request, Response response, Callback callback) throws Exception {
+            if (console.handle(request, response, callback)) {
+                return true;
+            }
             if (HttpMethod.GET.is(request.getMethod()) || HttpMethod.HEAD.is(request.getMethod())) {
                 resources.answer(request, NO_BODY, response, callback);
                 return true;

@@ -1,20 +1,75 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.admin;
 
+import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.PluginProperties;
+import io.quorummq.rest.http.CmqHttpServer;
+import io.quorummq.rest.http.Endpoint;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
+import org.eclipse.jetty.util.ssl.SslContextFactory;
 
-/** Where health and metrics are served; the properties of {@link AdminPlugin}. */
-public record AdminSettings(String host, int port) {
+/**
+ * Where health, metrics and the console are served; the properties of {@link AdminPlugin}.
+ *
+ * @param https a second port, with TLS
+ * @param session how long a login to the console lasts
+ */
+public record AdminSettings(String host, int port, Optional<Https> https, Duration session) {
+    private static final Duration USUAL_SESSION = Duration.ofHours(8);
+
     /** What holds where {@code broker.xml} says nothing. */
     public static final AdminSettings DEFAULT = new AdminSettings("127.0.0.1", 9090);
+
+    /** Without TLS. */
+    public AdminSettings(String host, int port) {
+        this(host, port, Optional.empty(), USUAL_SESSION);
+    }
 
     /** The settings that these properties spell; refuses unknown keys and what is no port. */
     public static AdminSettings of(Map<String, String> properties) {
         var read = new PluginProperties(AdminPlugin.class, properties);
+        var host = read.text("host").orElse(DEFAULT.host);
         var settings = new AdminSettings(
-                read.text("host").orElse(DEFAULT.host), read.integer("port", DEFAULT.port, 1, 65_535));
+                host,
+                read.integer("port", DEFAULT.port, 1, 65_535),
+                https(read, host),
+                read.seconds(
+                        "session-seconds",
+                        USUAL_SESSION,
+                        60,
+                        Duration.ofDays(30).toSeconds()));
         read.refuseUnknown();
         return settings;
+    }
+
+    private static Optional<Https> https(PluginProperties read, String host) {
+        var keyStore = read.text("key-store");
+        var password = read.text("key-store-password");
+        if (read.text("https-port").isEmpty()) {
+            return Optional.empty();
+        }
+        if (keyStore.isEmpty() || password.isEmpty()) {
+            throw new ConfigurationException(
+                    "'https-port' needs 'key-store' and 'key-store-password' of " + AdminPlugin.class.getName());
+        }
+        var endpoint = new Endpoint(true, host, read.integer("https-port", 0, 0, 65_535));
+        return Optional.of(new Https(endpoint, Path.of(keyStore.get()), password.get()));
+    }
+
+    /** A port with TLS, and the PKCS12 file with its certificate. */
+    public record Https(Endpoint endpoint, Path keyStore, String password) {
+        /** Reads the file; throws {@link io.quorummq.rest.http.EndpointException} when it cannot be used. */
+        public SslContextFactory.Server tls() {
+            return CmqHttpServer.tls(endpoint, keyStore, password);
+        }
+
+        /** Without the password. */
+        @Override
+        public String toString() {
+            return "Https[" + endpoint + "]";
+        }
     }
 }

@@ -71,7 +71,8 @@ public record ClusterStatus(String cluster, List<ShardStatus> shards, List<Strin
             long lagBytes,
             @Nullable Double clockAheadSeconds,
             String state,
-            int level) {
+            int level,
+            @Nullable Machine machine) {
         public static final String LEADER = "leader";
         public static final String FOLLOWER = "follower";
         /** Admitted, and has no vote yet. */
@@ -88,6 +89,34 @@ public record ClusterStatus(String cluster, List<ShardStatus> shards, List<Strin
         /** Under load there is always an entry on its way. */
         private static final long LAG_ENTRIES_MAX = 200;
 
+        /** Of a node whose machine is unknown. */
+        public ReplicaStatus(
+                String id,
+                String uuid,
+                String address,
+                String role,
+                long applied,
+                long fsynced,
+                long lagEntries,
+                long lagBytes,
+                @Nullable Double clockAheadSeconds,
+                String state,
+                int level) {
+            this(
+                    id,
+                    uuid,
+                    address,
+                    role,
+                    applied,
+                    fsynced,
+                    lagEntries,
+                    lagBytes,
+                    clockAheadSeconds,
+                    state,
+                    level,
+                    null);
+        }
+
         /** Whether it votes, and has what the others have. */
         public boolean isUpToDate() {
             return (role.equals(LEADER) || role.equals(FOLLOWER)) && lagEntries >= 0 && lagEntries <= LAG_ENTRIES_MAX;
@@ -96,7 +125,18 @@ public record ClusterStatus(String cluster, List<ShardStatus> shards, List<Strin
         /** The same, with what it lacks. */
         public ReplicaStatus withLag(long entries, long bytes) {
             return new ReplicaStatus(
-                    id, uuid, address, role, applied, fsynced, entries, bytes, clockAheadSeconds, state, level);
+                    id,
+                    uuid,
+                    address,
+                    role,
+                    applied,
+                    fsynced,
+                    entries,
+                    bytes,
+                    clockAheadSeconds,
+                    state,
+                    level,
+                    machine);
         }
 
         private Map<String, Object> members() {
@@ -112,6 +152,9 @@ public record ClusterStatus(String cluster, List<ShardStatus> shards, List<Strin
             members.put("clockAheadSeconds", clockAheadSeconds);
             members.put("state", state);
             members.put("level", level);
+            if (machine != null) {
+                machine.addTo(members);
+            }
             return members;
         }
 
@@ -127,7 +170,8 @@ public record ClusterStatus(String cluster, List<ShardStatus> shards, List<Strin
                     json.number("lagBytes"),
                     json.fractionOrNull("clockAheadSeconds"),
                     json.text("state"),
-                    levelOf(json));
+                    levelOf(json),
+                    Machine.of(json));
         }
     }
 

@@ -40,7 +40,8 @@ public final class Json {
         }
     }
 
-    static byte[] bytes(Map<String, ?> members) {
+    /** One object, written as by {@link #write}. */
+    public static byte[] bytes(Map<String, ?> members) {
         var bytes = new ByteArrayOutputStream();
         try (var generator = FACTORY.createGenerator(bytes)) {
             write(generator, members);

@@ -21,6 +21,9 @@ final class ClusterFiles {
     /** What the last leader's configuration was like. */
     static final FileName CONFIGURATION = new FileName("cluster/configuration");
 
+    /** Who is logged in to the console. Earlier versions replicate it and never read it. */
+    static final FileName SESSIONS = new FileName("cluster/sessions");
+
     private static final Logger LOG = LoggerFactory.getLogger(ClusterFiles.class);
 
     private final Supplier<Store> store;

@@ -2,6 +2,8 @@
 package io.quorummq.node;
 
 import io.quorummq.admin.Metrics;
+import io.quorummq.cluster.ClusterRequest;
+import io.quorummq.cluster.Machine;
 import io.quorummq.config.ArtemisUsers;
 import io.quorummq.config.BrokerBehaviour;
 import io.quorummq.config.Home;
@@ -29,6 +31,7 @@ import io.quorummq.replication.peer.PeerService;
 import io.quorummq.replication.peer.PeerServices;
 import io.quorummq.replication.peer.TlsFiles;
 import java.io.IOException;
+import java.net.URI;
 import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.List;
@@ -75,7 +78,10 @@ final class ClusterMember implements AutoCloseable {
     private final StatusReport status;
     private final ClusterLevel level;
     private final LevelWatch levelWatch;
+    private final ClusterService commands;
+    private final ClusterSessions sessions;
     private @Nullable PushListener pusher;
+    private volatile String console = "";
 
     /** @throws ConfigurationException if what the home says of its cluster cannot be used */
     ClusterMember(Home home, BrokerConfiguration configuration, InstantSource wall, SecureRandom random) {
@@ -116,12 +122,14 @@ final class ClusterMember implements AutoCloseable {
         configurationWatch = new ConfigurationWatch(home, configuration.included());
         clockWatch = new ClockWatch(cluster.self(), shard.clock()::departureMillis);
         certificateWatch = new CertificateWatch(cluster.self(), port.tls(), wall);
-        var own = new OwnStatus(identity, shard, level, clockWatch, this::troubles, this::warnings);
+        var own = new OwnStatus(identity, shard, level, clockWatch, this::machine, this::troubles, this::warnings);
         status = new StatusReport(cluster.clusterId(), own, joinCoordinator::waiting, peers);
         levelWatch = new LevelWatch(level, this::raise, status::ofAll);
         services.add(new AdmissionService(cluster.clusterId(), joinCoordinator));
         services.add(new IdentityService(identity::uuid));
-        services.add(clusterService(wall, new CredentialCommands(credentials, level, configuration.hasPermissions())));
+        sessions = new ClusterSessions(files, this::ask, wall);
+        commands = clusterService(wall, new CredentialCommands(credentials, level, configuration.hasPermissions()));
+        services.add(commands);
     }
 
     private ClusterService clusterService(InstantSource wall, CredentialCommands credentialCommands) {
@@ -146,7 +154,8 @@ final class ClusterMember implements AutoCloseable {
                         () -> ClusterConfiguration.read(home.cluster()).others(),
                         home.tls(),
                         peers,
-                        random));
+                        random),
+                sessions);
     }
 
     /**
@@ -214,6 +223,26 @@ final class ClusterMember implements AutoCloseable {
     /** Adds what this node does for others; before {@link #open}. */
     void offer(PeerService service) {
         services.add(service);
+    }
+
+    /** Has a command of the cluster answered, as if it had come to the port between nodes. */
+    CompletableFuture<byte[]> ask(ClusterRequest request) {
+        return CompletableFuture.completedFuture(request.bytes()).thenComposeAsync(commands::call, threads);
+    }
+
+    /** Who is logged in to the console. */
+    ClusterSessions sessions() {
+        return sessions;
+    }
+
+    /** From now on the cluster's status says that this node's console is there. */
+    void announceConsole(URI url) {
+        console = url.toString();
+    }
+
+    private Machine machine() {
+        var data = home.data().toFile();
+        return new Machine(data.getUsableSpace(), data.getTotalSpace(), console);
     }
 
     /** What has to be looked at now and then. */

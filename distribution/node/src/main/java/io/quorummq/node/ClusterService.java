@@ -19,6 +19,7 @@ final class ClusterService implements PeerService {
     private final ClusterCommands commands;
     private final Backups backups;
     private final Certificates certificates;
+    private final ClusterSessions sessions;
 
     ClusterService(
             LeaderCalls leader,
@@ -26,13 +27,15 @@ final class ClusterService implements PeerService {
             Verification verification,
             ClusterCommands commands,
             Backups backups,
-            Certificates certificates) {
+            Certificates certificates,
+            ClusterSessions sessions) {
         this.leader = leader;
         this.status = status;
         this.verification = verification;
         this.commands = commands;
         this.backups = backups;
         this.certificates = certificates;
+        this.sessions = sessions;
     }
 
     @Override
@@ -66,6 +69,8 @@ final class ClusterService implements PeerService {
                         ClusterRequest.CREDENTIAL_SET,
                         ClusterRequest.CREDENTIAL_REMOVE ->
                     leader.call(request, serving -> commands.perform(request, serving));
+                case ClusterSessions.BEGIN, ClusterSessions.FIND, ClusterSessions.END ->
+                    leader.call(request, serving -> sessions.perform(request, serving.files()));
                 default -> refuse("unknown command '" + request.command() + "'");
             };
         } catch (PeerRefusal e) {

@@ -73,8 +73,10 @@ public final class HomeCheck {
         ReplicationSettings.of(
                 configuration.pluginSettings(new ReplicationPlugin()),
                 Runtime.getRuntime().maxMemory());
-        AdminSettings.of(configuration.pluginSettings(new AdminPlugin()));
         try {
+            AdminSettings.of(configuration.pluginSettings(new AdminPlugin()))
+                    .https()
+                    .ifPresent(AdminSettings.Https::tls);
             CmqHttpServer.check(RestSettings.of(configuration.pluginSettings(new CmqBridge())));
         } catch (EndpointException e) {
             throw new ConfigurationException(String.valueOf(e.getMessage()), e);

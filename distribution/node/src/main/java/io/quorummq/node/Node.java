@@ -6,6 +6,10 @@ import io.quorummq.admin.AdminServer;
 import io.quorummq.admin.AdminSettings;
 import io.quorummq.admin.Health;
 import io.quorummq.admin.Metrics;
+import io.quorummq.admin.console.ActionCalls;
+import io.quorummq.admin.console.ClusterCalls;
+import io.quorummq.admin.console.Console;
+import io.quorummq.admin.console.Logins;
 import io.quorummq.config.Home;
 import io.quorummq.config.HomeLock;
 import io.quorummq.config.Port;
@@ -30,6 +34,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,6 +53,7 @@ public final class Node implements AutoCloseable {
     private final Metrics metrics;
     private final CmqHttpServer cmq;
     private final Pusher pusher;
+    private final Console console;
     private final AdminServer admin;
     private final Housekeeping housekeeping;
     private volatile boolean isServing;
@@ -86,10 +92,13 @@ public final class Node implements AutoCloseable {
                     random,
                     metrics.registry());
             member.pushTo(pusher);
-            admin = new AdminServer(
-                    AdminSettings.of(configuration.pluginSettings(new AdminPlugin())),
-                    new NodeHealth(),
-                    metrics::scrape);
+            var adminSettings = AdminSettings.of(configuration.pluginSettings(new AdminPlugin()));
+            console = new Console(
+                    shard.id().groupId(),
+                    new Logins(member.credentials(), member.sessions(), adminSettings.session(), wall, random),
+                    new ActionCalls(requests),
+                    new ClusterCalls(member::ask, configuration.hasPermissions(), random));
+            admin = new AdminServer(adminSettings, new NodeHealth(), metrics::scrape, console);
             housekeeping = new Housekeeping(member.duties());
             member.credentials().onRemoved(this::closeConnectionsOf);
         } catch (RuntimeException e) {
@@ -167,6 +176,11 @@ public final class Node implements AutoCloseable {
         return admin.endpoint();
     }
 
+    /** Where a browser finds the console; empty when it is closed, since it is off loopback and has no TLS. */
+    public Optional<URI> consoleUrl() {
+        return admin.console();
+    }
+
     /** Who may use the cluster, as this node knows it. */
     public List<Credential> credentials() {
         return member.credentials().list();
@@ -183,6 +197,7 @@ public final class Node implements AutoCloseable {
         closing("part in the cluster", member);
         closing("pushes", pusher);
         closing("admin server", admin);
+        closing("console", console);
         closing("metrics", metrics);
         closing("lock of the home", lock);
     }
@@ -203,6 +218,9 @@ public final class Node implements AutoCloseable {
     private void startAdmin() {
         try {
             admin.start();
+            admin.console().ifPresent(member::announceConsole);
+        } catch (ConfigurationException e) {
+            throw e;
         } catch (Exception e) {
             var reason = isBindFailure(e) ? "the port is in use" : String.valueOf(e.getMessage());
             throw new ConfigurationException(

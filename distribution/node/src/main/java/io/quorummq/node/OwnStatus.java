@@ -3,6 +3,7 @@ package io.quorummq.node;
 
 import io.quorummq.cluster.ClusterStatus;
 import io.quorummq.cluster.ClusterStatus.ReplicaStatus;
+import io.quorummq.cluster.Machine;
 import io.quorummq.replication.consensus.RaftMember;
 import io.quorummq.replication.consensus.RaftStatus;
 import io.quorummq.replication.identity.Member;
@@ -22,6 +23,7 @@ final class OwnStatus implements Supplier<StatusReport.Own> {
     private final Shard shard;
     private final ClusterLevel level;
     private final ClockWatch clock;
+    private final Supplier<Machine> machine;
     private final Supplier<List<String>> troubles;
     private final Supplier<List<String>> warnings;
 
@@ -34,12 +36,14 @@ final class OwnStatus implements Supplier<StatusReport.Own> {
             Shard shard,
             ClusterLevel level,
             ClockWatch clock,
+            Supplier<Machine> machine,
             Supplier<List<String>> troubles,
             Supplier<List<String>> warnings) {
         this.self = self;
         this.shard = shard;
         this.level = level;
         this.clock = clock;
+        this.machine = machine;
         this.troubles = troubles;
         this.warnings = warnings;
     }
@@ -113,7 +117,8 @@ final class OwnStatus implements Supplier<StatusReport.Own> {
                 ClusterStatus.UNKNOWN,
                 clock.aheadSeconds(),
                 state,
-                level.able());
+                level.able(),
+                machine.get());
     }
 
     private Map<String, StatusReport.Peer> others(List<Member> members) {

@@ -1,0 +1,82 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.admin.console;
+
+import io.quorummq.core.credential.Credential;
+import io.quorummq.rest.http.JsonAnswers;
+import io.quorummq.rest.request.Answer;
+import io.quorummq.rest.request.CheckedRequest;
+import io.quorummq.rest.request.ClientConnection;
+import io.quorummq.rest.request.Requests;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.eclipse.jetty.http.HttpStatus;
+import org.eclipse.jetty.server.Request;
+
+/** Has the page's actions answered like signed requests of its user: by the leader, within that user's permissions. */
+public final class ActionCalls {
+    /** None of them waits for messages, so nothing has to end when the browser goes. */
+    private static final Set<String> ALLOWED = Set.of(
+            "DescribeOverview",
+            "DescribeQueues",
+            "DescribeTopics",
+            "DescribeConsumers",
+            "DescribeConnections",
+            "DescribeDeadLetters",
+            "DescribeMoves",
+            "BrowseMessages",
+            "MoveMessages",
+            "DiscardMessages",
+            "CancelMove",
+            "PurgeQueue",
+            "PutMessage",
+            "DeclareQueue",
+            "DeclareTopic",
+            "RemoveQueue",
+            "CreateQueue",
+            "CreateTopic",
+            "GetQueueAttributes",
+            "PreviewQueueAttributes",
+            "SetQueueAttributes",
+            "RewindQueue",
+            "QueryMessageTrace",
+            "ListSubscriptionByTopic");
+
+    private final Requests requests;
+    private final JsonAnswers answers = new JsonAnswers(false);
+
+    public ActionCalls(Requests requests) {
+        this.requests = requests;
+    }
+
+    /** Completes with CMQ's JSON, refusals included. */
+    CompletableFuture<byte[]> call(String action, Credential user, Map<String, String> form, Exchange exchange) {
+        if (!ALLOWED.contains(action)) {
+            throw new ConsoleException(HttpStatus.NOT_FOUND_404, "The console has no call " + action + ".");
+        }
+        var parameters = new HashMap<>(form);
+        parameters.put("Action", action);
+        parameters.put("SecretId", user.secretId());
+        var id = requests.nextId();
+        requests.inFlight().began();
+        Request.addCompletionListener(
+                exchange.request(), failure -> requests.inFlight().ended());
+        return requests.answer(
+                        id,
+                        new Unwatched(),
+                        () -> new CheckedRequest(
+                                id, 0, action, parameters, exchange.site().host()))
+                .thenApply(answer -> answer instanceof Answer.Own own
+                        ? answers.write(own.reply(), id, 0)
+                        : ((Answer.Forwarded) answer).written());
+    }
+
+    private static final class Unwatched implements ClientConnection {
+        @Override
+        public void watch(Runnable whenClosed) {}
+
+        @Override
+        public void stopWatching(Runnable whenClosed) {}
+    }
+}

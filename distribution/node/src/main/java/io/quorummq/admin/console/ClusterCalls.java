@@ -1,0 +1,105 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.admin.console;
+
+import io.quorummq.cluster.ClusterRequest;
+import io.quorummq.cluster.CredentialListing;
+import io.quorummq.cluster.Json;
+import io.quorummq.core.credential.Credential;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.eclipse.jetty.http.HttpStatus;
+
+/** What the page asks of the cluster itself: how its nodes are and, for administrators, who may use it. */
+public final class ClusterCalls {
+    private static final long ANSWER_SECONDS_MAX = 15;
+
+    private final Function<ClusterRequest, CompletableFuture<byte[]>> cluster;
+    private final boolean hasPermissions;
+    private final SecureRandom random;
+
+    /** @param hasPermissions whether {@code broker.xml} has {@code <security-settings>}, which roles are named in */
+    public ClusterCalls(
+            Function<ClusterRequest, CompletableFuture<byte[]>> cluster, boolean hasPermissions, SecureRandom random) {
+        this.cluster = cluster;
+        this.hasPermissions = hasPermissions;
+        this.random = random;
+    }
+
+    CompletableFuture<byte[]> status() {
+        return ask(ClusterRequest.of(ClusterRequest.STATUS));
+    }
+
+    /** What the page may know of a credential: never a key. */
+    Map<String, Object> describe(Credential user) {
+        return Map.of(
+                "user",
+                user.secretId(),
+                "roles",
+                List.copyOf(Objects.requireNonNullElse(user.roles(), Set.of())),
+                "administrator",
+                user.isUnlimited(),
+                "keys",
+                user.keys().size());
+    }
+
+    CompletableFuture<byte[]> listUsers(Credential by) {
+        return askAs(by, ClusterRequest.of(ClusterRequest.CREDENTIAL_LIST)).thenApply(answer -> {
+            var users = CredentialListing.parse(answer).credentials().stream()
+                    .map(this::describe)
+                    .toList();
+            return Json.bytes(Map.of("userList", users, "hasPermissions", hasPermissions));
+        });
+    }
+
+    /** Answers the key that it has made, this once. */
+    CompletableFuture<byte[]> addUser(Credential by, String user, String roles) {
+        var made = Credential.generate(random);
+        var id = user.isEmpty() ? made.secretId() : user;
+        var request = roles.isEmpty()
+                ? ClusterRequest.of(ClusterRequest.CREDENTIAL_ADD)
+                : ClusterRequest.of(ClusterRequest.CREDENTIAL_ADD_WITH_ROLES).with(ClusterRequest.ROLES, roles);
+        return askAs(by, request.with(ClusterRequest.SECRET_ID, id).with(ClusterRequest.SECRET_KEY, made.secretKey()))
+                .thenApply(added -> Json.bytes(Map.of("user", id, "key", made.secretKey())));
+    }
+
+    CompletableFuture<byte[]> setRoles(Credential by, String user, String roles) {
+        if (!List.of(roles.split(",", -1)).contains(Credential.ADMINISTRATOR)) {
+            requireOther(by, user);
+        }
+        return askAs(
+                by,
+                ClusterRequest.of(ClusterRequest.CREDENTIAL_SET)
+                        .with(ClusterRequest.SECRET_ID, user)
+                        .with(ClusterRequest.ROLES, roles));
+    }
+
+    CompletableFuture<byte[]> removeUser(Credential by, String user) {
+        requireOther(by, user);
+        return askAs(by, ClusterRequest.of(ClusterRequest.CREDENTIAL_REMOVE).with(ClusterRequest.SECRET_ID, user));
+    }
+
+    private static void requireOther(Credential by, String user) {
+        if (by.secretId().equals(user)) {
+            throw new ConsoleException(
+                    HttpStatus.CONFLICT_409, "That would lock you out. Another administrator can do it.");
+        }
+    }
+
+    private CompletableFuture<byte[]> askAs(Credential by, ClusterRequest request) {
+        if (!by.isUnlimited()) {
+            throw new ConsoleException(
+                    HttpStatus.FORBIDDEN_403, "Users are managed with the role " + Credential.ADMINISTRATOR + ".");
+        }
+        return ask(request.with(ClusterRequest.BY, by.secretId() + " (console)"));
+    }
+
+    private CompletableFuture<byte[]> ask(ClusterRequest request) {
+        return cluster.apply(request).orTimeout(ANSWER_SECONDS_MAX, TimeUnit.SECONDS);
+    }
+}

@@ -1,0 +1,168 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.admin.console;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.quorummq.cluster.Json;
+import io.quorummq.core.credential.Credential;
+import io.quorummq.core.thread.DaemonThreads;
+import io.quorummq.core.thread.FutureFailure;
+import io.quorummq.core.thread.Unattended;
+import io.quorummq.replication.peer.NotSentException;
+import io.quorummq.replication.peer.PeerRefusal;
+import java.io.IOException;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.http.HttpStatus;
+import org.eclipse.jetty.http.MimeTypes;
+import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.server.Response;
+import org.eclipse.jetty.util.Callback;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** What stands at which path of the console. It works on threads of its own, so that health and metrics never wait for it. */
+public final class Console implements Request.Handler, AutoCloseable {
+    /** Of its page. */
+    public static final String PATH = "/console/";
+
+    private static final Logger LOG = LoggerFactory.getLogger(Console.class);
+    private static final String CALLS = "api/";
+    private static final byte[] DONE = "{}".getBytes(UTF_8);
+    private static final int THREADS = 4;
+    private static final int WAITING_MAX = 256;
+    private static final int CALLS_MAX = 64;
+    private static final int LOGIN_BYTES_MAX = 4 << 10;
+    private static final int CALL_BYTES_MAX = 1 << 20;
+
+    private final String cookieName;
+    private final Logins logins;
+    private final ActionCalls actions;
+    private final ClusterCalls cluster;
+    private final Semaphore calls = new Semaphore(CALLS_MAX);
+    private final ExecutorService threads = new ThreadPoolExecutor(
+            THREADS,
+            THREADS,
+            0,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(WAITING_MAX),
+            new DaemonThreads("console"));
+
+    /** @param clusterId keeps apart the cookies of two clusters that are reached by one host name */
+    public Console(UUID clusterId, Logins logins, ActionCalls actions, ClusterCalls cluster) {
+        this.cookieName = "quorummq-" + Integer.toHexString(clusterId.hashCode());
+        this.logins = logins;
+        this.actions = actions;
+        this.cluster = cluster;
+    }
+
+    /** Answers what is the console's; false for any other path. */
+    @Override
+    public boolean handle(Request request, Response response, Callback callback) {
+        var path = Request.getPathInContext(request);
+        var isBrowser = request.getHeaders().contains(HttpHeader.ACCEPT, "text/html");
+        if (PATH.equals(path + "/") || ("/".equals(path) && isBrowser)) {
+            Response.sendRedirect(request, response, callback, PATH);
+            return true;
+        }
+        if (!path.startsWith(PATH)) {
+            return false;
+        }
+        var exchange = new Exchange(request, response, callback, cookieName);
+        var name = path.equals(PATH) ? "index.html" : path.substring(PATH.length());
+        var serving = CompletableFuture.completedFuture(exchange).thenComposeAsync(same -> serve(name, same), threads);
+        Unattended.whenDone(serving, (served, failure) -> {
+            if (failure != null) {
+                refuse(exchange, FutureFailure.cause(failure));
+            }
+        });
+        return true;
+    }
+
+    private CompletableFuture<Void> serve(String name, Exchange exchange) {
+        exchange.site().requirePrivate();
+        if (!name.startsWith(CALLS)) {
+            exchange.requireMethod("GET", "HEAD");
+            exchange.answer(HttpStatus.OK_200, MimeTypes.DEFAULTS.getMimeByExtension(name), ConsoleFiles.read(name));
+            return CompletableFuture.completedFuture(null);
+        }
+        exchange.requireMethod("POST");
+        exchange.site().requireOwn(exchange.request().getHeaders().get(HttpHeader.ORIGIN));
+        var call = name.substring(CALLS.length());
+        var answer = call.equals("LogIn")
+                ? logIn(exchange)
+                : logins.userOf(exchange.token()).thenCompose(user -> admit(call, user, exchange));
+        return answer.thenAccept(json -> exchange.answer(HttpStatus.OK_200, "application/json", json));
+    }
+
+    private CompletableFuture<byte[]> logIn(Exchange exchange) {
+        var address = exchange.site().client().getHostAddress();
+        return exchange.form(LOGIN_BYTES_MAX)
+                .thenComposeAsync(
+                        form -> logins.logIn(form.getOrDefault("user", ""), form.getOrDefault("key", ""), address),
+                        threads)
+                .thenAccept(exchange::setToken)
+                .thenApply(set -> DONE);
+    }
+
+    /** Large bodies are read from those alone who have logged in, and few at a time. */
+    private CompletableFuture<byte[]> admit(String call, Credential user, Exchange exchange) {
+        if (!calls.tryAcquire()) {
+            throw new RejectedExecutionException();
+        }
+        Request.addCompletionListener(exchange.request(), failure -> calls.release());
+        return exchange.form(CALL_BYTES_MAX).thenComposeAsync(form -> perform(call, user, form, exchange), threads);
+    }
+
+    private CompletableFuture<byte[]> perform(
+            String call, Credential user, Map<String, String> form, Exchange exchange) {
+        var other = form.getOrDefault("user", "");
+        var roles = form.getOrDefault("roles", "");
+        return switch (call) {
+            case "DescribeSession" -> CompletableFuture.completedFuture(Json.bytes(cluster.describe(user)));
+            case "LogOut" -> {
+                exchange.setToken("");
+                yield logins.logOut(exchange.token()).thenApply(ended -> DONE);
+            }
+            case "DescribeCluster" -> cluster.status();
+            case "DescribeUsers" -> cluster.listUsers(user);
+            case "AddUser" -> cluster.addUser(user, other, roles);
+            case "SetRoles" -> cluster.setRoles(user, other, roles);
+            case "RemoveUser" -> cluster.removeUser(user, other);
+            default -> actions.call(call, user, form, exchange);
+        };
+    }
+
+    private static void refuse(Exchange exchange, Throwable failure) {
+        if (failure instanceof ConsoleException refusal) {
+            exchange.refuse(refusal.status(), refusal.getMessage());
+        } else if (failure instanceof PeerRefusal) {
+            exchange.refuse(HttpStatus.CONFLICT_409, failure.getMessage());
+        } else if (failure instanceof RejectedExecutionException) {
+            exchange.refuse(HttpStatus.SERVICE_UNAVAILABLE_503, "The console is busy. Try again in a moment.");
+        } else if (failure instanceof NotSentException) {
+            exchange.refuse(HttpStatus.SERVICE_UNAVAILABLE_503, "The leader cannot be reached. Nothing was done.");
+        } else if (failure instanceof IOException || failure instanceof TimeoutException) {
+            exchange.refuse(
+                    HttpStatus.SERVICE_UNAVAILABLE_503,
+                    "No leader has answered. A change may or may not have been made.");
+        } else {
+            LOG.error("A request to the console failed", failure);
+            exchange.refuse(HttpStatus.INTERNAL_SERVER_ERROR_500, "That failed. The node's log says why.");
+        }
+    }
+
+    @Override
+    public void close() {
+        threads.shutdown();
+    }
+}

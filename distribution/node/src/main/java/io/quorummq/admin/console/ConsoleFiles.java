@@ -1,0 +1,33 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.admin.console;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.eclipse.jetty.http.HttpStatus;
+
+/** The page's files, from the class path. */
+final class ConsoleFiles {
+    private static final Pattern OWN = Pattern.compile("([a-z]+/)?[a-z-]+\\.(html|js|css|svg)");
+    private static final String UPLOT = "/META-INF/resources/webjars/uplot/1.6.30/dist/";
+    private static final Map<String, String> LIBRARIES = Map.of(
+            "lib/preact.js", "/META-INF/resources/_static/htm/3.1.1/preact/standalone.module.js",
+            "lib/uplot.js", UPLOT + "uPlot.esm.js",
+            "lib/uplot.css", UPLOT + "uPlot.min.css");
+
+    private ConsoleFiles() {}
+
+    /** @param name below the console's path */
+    static byte[] read(String name) {
+        var resource = LIBRARIES.getOrDefault(name, "/console/" + name);
+        try (var file = OWN.matcher(name).matches() ? ConsoleFiles.class.getResourceAsStream(resource) : null) {
+            if (file == null) {
+                throw new ConsoleException(HttpStatus.NOT_FOUND_404, "There is no such page.");
+            }
+            return file.readAllBytes();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

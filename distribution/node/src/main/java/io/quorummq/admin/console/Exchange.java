@@ -1,0 +1,111 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.admin.console;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import org.eclipse.jetty.http.HttpCookie;
+import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.http.HttpStatus;
+import org.eclipse.jetty.server.FormFields;
+import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.server.Response;
+import org.eclipse.jetty.util.Callback;
+import org.eclipse.jetty.util.Fields;
+import org.eclipse.jetty.util.Promise;
+import org.eclipse.jetty.util.thread.Invocable.InvocationType;
+import org.jspecify.annotations.Nullable;
+
+/** One request to the console and its answer, as HTTP has them. No thread waits for the network. */
+record Exchange(Request request, Response response, Callback callback, String cookieName) {
+    private static final int PARAMETERS_MAX = 256;
+    private static final String POLICY = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self';"
+            + " connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none';"
+            + " require-trusted-types-for 'script'";
+
+    Site site() {
+        var connection = request.getConnectionMetaData();
+        // Of the connection: a request can claim any scheme in its first line.
+        var isTls = connection.getConnection().getEndPoint().isSecure();
+        return new Site(
+                isTls,
+                ((InetSocketAddress) connection.getRemoteSocketAddress()).getAddress(),
+                Objects.requireNonNullElse(request.getHeaders().get(HttpHeader.HOST), ""));
+    }
+
+    void requireMethod(String... allowed) {
+        if (!List.of(allowed).contains(request.getMethod())) {
+            var names = String.join(", ", allowed);
+            response.getHeaders().put(HttpHeader.ALLOW, names);
+            throw new ConsoleException(
+                    HttpStatus.METHOD_NOT_ALLOWED_405, "The method is " + request.getMethod() + "; allowed: " + names);
+        }
+    }
+
+    /** The parameters in the body. */
+    CompletableFuture<Map<String, String>> form(int bytesMax) {
+        if (request.getLength() > bytesMax) {
+            throw new ConsoleException(
+                    HttpStatus.PAYLOAD_TOO_LARGE_413,
+                    "The request has " + request.getLength() + " bytes; allowed: " + bytesMax);
+        }
+        var read = new CompletableFuture<Fields>();
+        FormFields.onFields(
+                request,
+                UTF_8,
+                PARAMETERS_MAX,
+                bytesMax,
+                Promise.Invocable.from(InvocationType.NON_BLOCKING, read::complete, read::completeExceptionally));
+        return read.handle((fields, failure) -> {
+            if (failure != null) {
+                throw new ConsoleException(
+                        HttpStatus.BAD_REQUEST_400, "The form cannot be read: " + failure.getMessage());
+            }
+            return fields.stream().collect(Collectors.toMap(Fields.Field::getName, Fields.Field::getValue));
+        });
+    }
+
+    /** Empty when the browser has none. */
+    String token() {
+        return Request.getCookies(request).stream()
+                .filter(cookie -> cookie.getName().equals(cookieName))
+                .map(HttpCookie::getValue)
+                .findFirst()
+                .orElse("");
+    }
+
+    /** An empty one has the browser forget it. */
+    void setToken(String token) {
+        Response.addCookie(
+                response,
+                HttpCookie.build(cookieName, token)
+                        .path(Console.PATH)
+                        .httpOnly(true)
+                        .secure(site().isTls())
+                        .sameSite(HttpCookie.SameSite.STRICT)
+                        .maxAge(token.isEmpty() ? 0 : -1)
+                        .build());
+    }
+
+    void answer(int status, String type, byte[] body) {
+        response.setStatus(status);
+        response.getHeaders()
+                .put(HttpHeader.CONTENT_TYPE, type + ";charset=utf-8")
+                .put(HttpHeader.CACHE_CONTROL, "no-store")
+                .put("Content-Security-Policy", POLICY)
+                .put("X-Content-Type-Options", "nosniff")
+                .put("Referrer-Policy", "same-origin")
+                .put("Cross-Origin-Resource-Policy", "same-origin");
+        response.write(true, ByteBuffer.wrap(body), callback);
+    }
+
+    void refuse(int status, @Nullable String sentence) {
+        answer(status, "text/plain", String.valueOf(sentence).getBytes(UTF_8));
+    }
+}

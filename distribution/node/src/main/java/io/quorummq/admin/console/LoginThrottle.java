@@ -1,0 +1,52 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.admin.console;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Bounds how fast keys can be guessed. It counts by address, so that nobody can lock a user out from elsewhere. */
+final class LoginThrottle {
+    private static final Duration WINDOW = Duration.ofMinutes(1);
+    private static final int FAILURES_OF_USER_MAX = 5;
+    private static final int FAILURES_OF_ADDRESS_MAX = 30;
+    private static final int ADDRESSES_MAX = 1000;
+
+    private final InstantSource clock;
+    private final Map<String, List<String>> failedUsersByAddress = new HashMap<>();
+    private Instant windowEnd = Instant.MIN;
+
+    LoginThrottle(InstantSource clock) {
+        this.clock = clock;
+    }
+
+    /** An attempt counts as failed until it has {@link #succeeded}: many at once get no more than one after the other. */
+    synchronized boolean allows(String address, String user) {
+        var now = clock.instant();
+        if (!now.isBefore(windowEnd) || now.plus(WINDOW).isBefore(windowEnd)) {
+            failedUsersByAddress.clear();
+            windowEnd = now.plus(WINDOW);
+        }
+        if (failedUsersByAddress.size() >= ADDRESSES_MAX && !failedUsersByAddress.containsKey(address)) {
+            return false;
+        }
+        var failed = failedUsersByAddress.computeIfAbsent(address, first -> new ArrayList<>());
+        if (failed.size() >= FAILURES_OF_ADDRESS_MAX || Collections.frequency(failed, user) >= FAILURES_OF_USER_MAX) {
+            return false;
+        }
+        failed.add(user);
+        return true;
+    }
+
+    synchronized void succeeded(String address, String user) {
+        var failed = failedUsersByAddress.get(address);
+        if (failed != null) {
+            failed.remove(user);
+        }
+    }
+}

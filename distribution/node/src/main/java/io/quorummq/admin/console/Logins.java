@@ -1,0 +1,97 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.admin.console;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.quorummq.core.Audit;
+import io.quorummq.core.OneLine;
+import io.quorummq.core.credential.Credential;
+import io.quorummq.core.credential.Credentials;
+import io.quorummq.core.credential.HashedKey;
+import io.quorummq.core.credential.Refusals;
+import java.security.MessageDigest;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.eclipse.jetty.http.HttpStatus;
+
+/** Gives a token for a credential's key, and tells whose a token is for as long as its session and that key last. */
+public final class Logins {
+
+    private static final int TOKEN_BYTES = 32;
+    private static final int USER_CHARACTERS_MAX = 128;
+
+    private final Credentials credentials;
+    private final SessionStore sessions;
+    private final Duration lifetime;
+    private final InstantSource clock;
+    private final SecureRandom random;
+    private final LoginThrottle throttle;
+    private final Refusals refusals;
+
+    public Logins(
+            Credentials credentials,
+            SessionStore sessions,
+            Duration lifetime,
+            InstantSource clock,
+            SecureRandom random) {
+        this.credentials = credentials;
+        this.sessions = sessions;
+        this.lifetime = lifetime;
+        this.clock = clock;
+        this.random = random;
+        throttle = new LoginThrottle(clock);
+        refusals = new Refusals("Console login", clock);
+    }
+
+    /** Completes with the token. The refusal does not say whether the user exists; the log does. */
+    CompletableFuture<String> logIn(String user, String password, String address) {
+        if (!throttle.allows(address, OneLine.of(user, USER_CHARACTERS_MAX))) {
+            refusals.addOnce(user, address, "too many attempts");
+            throw new ConsoleException(
+                    HttpStatus.TOO_MANY_REQUESTS_429, "Too many failed logins. Try again in a minute.");
+        }
+        var keys = credentials.find(user).map(Credential::keys).orElse(List.of());
+        var key = keys.stream().filter(stored -> isOf(stored, password)).findFirst();
+        if (key.isEmpty()) {
+            refusals.add(user, address, () -> keys.isEmpty() ? "there is no such credential" : "the key is wrong");
+            throw new ConsoleException(HttpStatus.UNAUTHORIZED_401, "The user or the key is wrong.");
+        }
+        throttle.succeeded(address, user);
+        var bytes = new byte[TOKEN_BYTES];
+        random.nextBytes(bytes);
+        var token = HexFormat.of().formatHex(bytes);
+        Audit.log(user, "login to the console from " + address);
+        return sessions.begin(Session.of(token, user, key.get(), clock.instant().plus(lifetime)))
+                .thenApply(begun -> token);
+    }
+
+    private static boolean isOf(String key, String password) {
+        return HashedKey.of(key)
+                .map(hash -> hash.isOf(password))
+                .orElseGet(() -> MessageDigest.isEqual(password.getBytes(UTF_8), key.getBytes(UTF_8)));
+    }
+
+    /** The credential as it is now, so that a change of roles counts at once. */
+    CompletableFuture<Credential> userOf(String token) {
+        if (token.length() != 2 * TOKEN_BYTES) {
+            throw noSession();
+        }
+        return sessions.find(Session.idOf(token))
+                .thenApply(found -> found.filter(session -> !session.isOver(clock.instant()))
+                        .flatMap(session ->
+                                credentials.find(session.user()).filter(user -> session.isByKeyOf(user, token)))
+                        .orElseThrow(Logins::noSession));
+    }
+
+    CompletableFuture<Void> logOut(String token) {
+        return sessions.end(Session.idOf(token));
+    }
+
+    private static ConsoleException noSession() {
+        return new ConsoleException(HttpStatus.UNAUTHORIZED_401, "Your session has ended. Log in again.");
+    }
+}

@@ -1,0 +1,38 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.admin.console;
+
+import java.net.InetAddress;
+import java.util.regex.Pattern;
+import org.eclipse.jetty.http.HttpStatus;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How a browser has reached the console, and whether it is served that way.
+ *
+ * @param host the Host header
+ */
+record Site(boolean isTls, InetAddress client, String host) {
+    /** Never looked up: a name that somebody else's DNS points at this machine is not this site. */
+    private static final Pattern LOOPBACK = Pattern.compile("(?i)(localhost|127(\\.\\d{1,3}){3}|\\[::1])(:\\d{1,5})?");
+
+    /** Keys and messages do not cross a network in the clear. With TLS, Jetty holds the host against the certificate. */
+    void requirePrivate() {
+        if (!isTls && !(client.isLoopbackAddress() && LOOPBACK.matcher(host).matches())) {
+            throw new ConsoleException(
+                    HttpStatus.FORBIDDEN_403,
+                    "The console is closed here: without TLS it answers on the node's own machine alone, as"
+                            + " localhost or 127.0.0.1. Use its HTTPS port ('https-port', 'key-store' and"
+                            + " 'key-store-password' of AdminPlugin in broker.xml), or a tunnel such as 'ssh -L'.");
+        }
+    }
+
+    /** SameSite is not enough: to a cookie, other ports and sibling domains are the same site. */
+    void requireOwn(@Nullable String origin) {
+        var own = (isTls ? "https://" : "http://") + host;
+        if (!own.equalsIgnoreCase(origin)) {
+            throw new ConsoleException(
+                    HttpStatus.FORBIDDEN_403,
+                    "The request's Origin is " + (origin == null ? "missing" : origin) + "; allowed: " + own);
+        }
+    }
+}

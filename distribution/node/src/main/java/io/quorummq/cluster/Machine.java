@@ -1,0 +1,26 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.cluster;
+
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a node tells of the place where it runs.
+ *
+ * @param console the URL of its web console; empty when that is closed
+ */
+public record Machine(long diskFreeBytes, long diskTotalBytes, String console) {
+    void addTo(Map<String, Object> members) {
+        members.put("diskFreeBytes", diskFreeBytes);
+        members.put("diskTotalBytes", diskTotalBytes);
+        members.put("console", console);
+    }
+
+    /** Null for a node that does not answer, or is of the first release. */
+    static @Nullable Machine of(Json json) {
+        var console = json.textOrNull("console");
+        return console == null
+                ? null
+                : new Machine(json.number("diskFreeBytes"), json.number("diskTotalBytes"), console);
+    }
+}

@@ -1,0 +1,33 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.admin.console;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Instant;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+final class LoginThrottleTest {
+    private Instant now = Instant.EPOCH;
+    private final LoginThrottle throttle = new LoginThrottle(() -> now);
+
+    @Test
+    void fiveFailuresStopOneUserAtOneAddressForAMinute() {
+        assertThat(IntStream.range(0, 9).filter(n -> throttle.allows("here", "shop")))
+                .hasSize(5);
+
+        assertThat(throttle.allows("there", "shop")).isTrue();
+        assertThat(throttle.allows("here", "support")).isTrue();
+        now = now.plusSeconds(60);
+        assertThat(throttle.allows("here", "shop")).isTrue();
+    }
+
+    @Test
+    void anAddressHasThirtyFailuresWhateverSucceeded() {
+        throttle.allows("here", "shop");
+        throttle.succeeded("here", "shop");
+
+        assertThat(IntStream.range(0, 99).filter(n -> throttle.allows("here", "user" + n)))
+                .hasSize(30);
+    }
+}

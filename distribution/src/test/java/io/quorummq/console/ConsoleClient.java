@@ -1,0 +1,74 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.console;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorummq.core.credential.Credential;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** Calls a console as its page does, with a cookie that it never forgets. */
+public record ConsoleClient(HttpClient http, String origin, String cookie) {
+    private static final HttpClient PLAIN =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
+    /** Of a host and port without TLS; not logged in. */
+    public static ConsoleClient of(String authority) {
+        return new ConsoleClient(PLAIN, "http://" + authority, "none=0");
+    }
+
+    /** The same session at another node. */
+    public ConsoleClient at(String authority) {
+        return new ConsoleClient(http, "http://" + authority, cookie);
+    }
+
+    public ConsoleClient loggedIn(Credential user) throws Exception {
+        var answer = logIn(user.secretId(), user.secretKey());
+        assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
+        return new ConsoleClient(
+                http,
+                origin,
+                answer.headers().firstValue("Set-Cookie").orElseThrow().replaceFirst(";.*", ""));
+    }
+
+    HttpResponse<String> logIn(String user, String key) throws Exception {
+        return call("LogIn", Map.of("user", user, "key", key));
+    }
+
+    /** The HTTP status of a call without parameters. */
+    public int status(String call) throws Exception {
+        return call(call, Map.of()).statusCode();
+    }
+
+    public HttpResponse<String> call(String call, Map<String, String> parameters) throws Exception {
+        return send(post(call, parameters).header("Origin", origin));
+    }
+
+    /** Without an Origin. */
+    HttpRequest.Builder post(String call, Map<String, String> parameters) {
+        var form = parameters.entrySet().stream()
+                .map(one -> one.getKey() + "=" + URLEncoder.encode(one.getValue(), UTF_8))
+                .collect(Collectors.joining("&"));
+        return request("/console/api/" + call)
+                .header("Content-Type", "application/x-www-form-urlencoded")
+                .POST(HttpRequest.BodyPublishers.ofString(form));
+    }
+
+    HttpRequest.Builder request(String path) {
+        return HttpRequest.newBuilder(URI.create(origin + path)).header("Cookie", cookie);
+    }
+
+    HttpResponse<String> get(String path) throws Exception {
+        return send(request(path));
+    }
+
+    HttpResponse<String> send(HttpRequest.Builder request) throws Exception {
+        return http.send(request.build(), HttpResponse.BodyHandlers.ofString());
+    }
+}

@@ -72,6 +72,12 @@
       <version>1.11.0-alpha</version>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.seleniumhq.selenium</groupId>
+      <artifactId>selenium-chrome-driver</artifactId>
+      <version>4.53.0</version>
+      <scope>test</scope>
+    </dependency>
     <!-- What the first release used and today's does not: tests run it beside nodes of today. -->
     <dependency>
       <groupId>org.eclipse.jetty.ee10</groupId>

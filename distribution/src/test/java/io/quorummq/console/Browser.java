@@ -1,0 +1,193 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.console;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.awaitility.core.ThrowingRunnable;
+import org.junit.jupiter.api.Assumptions;
+import org.openqa.selenium.By;
+import org.openqa.selenium.Keys;
+import org.openqa.selenium.OutputType;
+import org.openqa.selenium.WebDriverException;
+import org.openqa.selenium.WebElement;
+import org.openqa.selenium.chrome.ChromeDriver;
+import org.openqa.selenium.chrome.ChromeDriverService;
+import org.openqa.selenium.chrome.ChromeOptions;
+import org.openqa.selenium.interactions.Actions;
+import org.openqa.selenium.logging.LogEntry;
+import org.openqa.selenium.logging.LogType;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A headless Chromium, used as a person would: by what is written on the page. Each step waits until it can be done. */
+public final class Browser implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Browser.class);
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Path SCREENSHOTS = Path.of(System.getProperty("quorummq.screenshots", "target/screenshots"));
+
+    private final ChromeDriver driver;
+
+    /** Without Chromium and its driver on the PATH the test is skipped, loudly, but never in CI. */
+    public Browser() {
+        var options = new ChromeOptions()
+                .setBinary(program("chromium"))
+                .addArguments(
+                        "--headless",
+                        "--disable-gpu",
+                        "--disable-quic",
+                        "--no-first-run",
+                        "--disable-background-networking",
+                        "--disable-component-update",
+                        "--disable-sync",
+                        "--disable-dev-shm-usage",
+                        "--disable-lcd-text",
+                        "--hide-scrollbars",
+                        "--no-proxy-server",
+                        // A free port may be this one, which browsers keep for another protocol.
+                        "--explicitly-allowed-ports=10080",
+                        "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1");
+        if ("root".equals(System.getProperty("user.name"))) {
+            options.addArguments("--no-sandbox");
+        }
+        driver = new ChromeDriver(
+                new ChromeDriverService.Builder()
+                        .usingDriverExecutable(program("chromedriver"))
+                        .withTimeout(PATIENCE)
+                        .build(),
+                options);
+    }
+
+    private static File program(String name) {
+        var found = Stream.of(System.getenv("PATH").split(File.pathSeparator, -1))
+                .map(directory -> new File(directory, name))
+                .filter(File::canExecute)
+                .findFirst();
+        var missing = name + " is not on the PATH: install chromium and chromium-driver";
+        if (found.isEmpty() && !"true".equals(System.getenv("CI"))) {
+            LOG.error("*** The test of the console is SKIPPED: {} ***", missing);
+            Assumptions.abort(missing);
+        }
+        return found.orElseThrow(() -> new AssertionError(missing));
+    }
+
+    /** Begins anew at this address, without cookies. */
+    public Browser open(String url) {
+        driver.get("about:blank");
+        driver.executeCdpCommand("Network.clearBrowserCookies", Map.of());
+        driver.get(url);
+        return resize(1280, 800);
+    }
+
+    public Browser resize(int width, int height) {
+        driver.executeCdpCommand(
+                "Emulation.setDeviceMetricsOverride",
+                Map.of("width", width, "height", height, "deviceScaleFactor", 1, "mobile", false));
+        return this;
+    }
+
+    /** The first link, button or box of this name. */
+    public Browser click(String name) {
+        return soon(() -> front().findElement(By.xpath("." + control(name))).click());
+    }
+
+    /** The same in the row of a table that has this text. */
+    public Browser click(String row, String name) {
+        return soon(
+                () -> front().findElement(By.xpath(row(row) + control(name))).click());
+    }
+
+    /** The first button, or the first box, in the row that has this text. */
+    public Browser clickFirst(String row, String tag) {
+        return soon(() -> front().findElement(By.xpath(row(row) + "//" + tag)).click());
+    }
+
+    private static String row(String text) {
+        return ".//tr[contains(., '" + text + "')]";
+    }
+
+    private static String control(String name) {
+        return "//*[self::a or self::button][normalize-space() = '" + name + "' or @aria-label = '" + name + "']";
+    }
+
+    /** Replaces what is in the field of this name. */
+    public Browser fill(String name, String text) {
+        return soon(
+                () -> front().findElement(By.name(name)).sendKeys(Keys.chord(Keys.CONTROL, "a"), Keys.DELETE, text));
+    }
+
+    /** An option of a list. */
+    public Browser choose(String option) {
+        return soon(() -> front().findElement(By.xpath(".//option[starts-with(., '" + option + "')]"))
+                .click());
+    }
+
+    /** Types wherever the focus is. */
+    public Browser press(CharSequence... keys) {
+        new Actions(driver).sendKeys(keys).perform();
+        return this;
+    }
+
+    /** All of these, where any white space is one blank. */
+    public Browser sees(String... texts) {
+        return soon(() -> assertThat(text()).contains(texts));
+    }
+
+    public Browser seesNo(String... texts) {
+        return soon(() -> assertThat(text()).doesNotContain(texts));
+    }
+
+    /** Until an expression of JavaScript is true. */
+    public Browser holds(String expression) {
+        return soon(() -> assertThat(driver.executeScript("return " + expression))
+                .as(expression)
+                .isEqualTo(true));
+    }
+
+    /** Of the open dialog, or else of the page. */
+    public String text() {
+        return front().getDomProperty("innerText").replaceAll("\\s+", " ");
+    }
+
+    private WebElement front() {
+        return (WebElement) driver.executeScript("return document.querySelector('dialog[open]') ?? document.body");
+    }
+
+    private Browser soon(ThrowingRunnable step) {
+        await().atMost(PATIENCE)
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(200))
+                .ignoreExceptionsInstanceOf(WebDriverException.class)
+                .untilAsserted(step);
+        return this;
+    }
+
+    /** Of a screen that is complete, and no wider than its window. */
+    public Browser screenshot(String name) throws IOException {
+        seesNo("Loading…").holds("document.documentElement.scrollWidth <= innerWidth");
+        Files.write(
+                Files.createDirectories(SCREENSHOTS).resolve(name + ".png"), driver.getScreenshotAs(OutputType.BYTES));
+        return this;
+    }
+
+    /** What scripts have thrown and the page's policy has blocked since this was last asked. Refused calls are no errors. */
+    public List<String> errors() {
+        return driver.manage().logs().get(LogType.BROWSER).getAll().stream()
+                .map(LogEntry::getMessage)
+                .filter(line -> !line.matches(".*/console/api/\\w+ - Failed to load resource.*"))
+                .toList();
+    }
+
+    @Override
+    public void close() {
+        driver.quit();
+    }
+}

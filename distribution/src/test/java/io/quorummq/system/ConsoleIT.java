@@ -1,0 +1,408 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.system;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.quorummq.config.Port;
+import io.quorummq.console.Browser;
+import io.quorummq.console.ConsoleClient;
+import io.quorummq.core.credential.Credential;
+import io.quorummq.torture.cluster.LocalCluster;
+import io.quorummq.torture.cluster.LocalNode;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+import org.openqa.selenium.Keys;
+
+/** An operator's day in a browser, at a follower of three nodes. All tests share the cluster, which the last ones break. */
+@Tag("fault")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+final class ConsoleIT {
+    private static final Credential OPERATOR = new Credential("operator", "keyForTests");
+    private static final String MARKUP = "<img src=x onerror=alert(1)>";
+    private static final String SETTINGS = """
+        <security-settings>
+          <security-setting match="reminders"><permission type="browse" roles="support"/></security-setting>
+        </security-settings>
+        <address-settings>
+          <address-setting match="com.acme.#"><max-delivery-attempts>1</max-delivery-attempts></address-setting>
+        """;
+
+    @AutoClose
+    private static Browser browser;
+
+    @AutoClose
+    private static LocalCluster cluster;
+
+    private static Shop shop;
+
+    @BeforeAll
+    static void start(@TempDir Path directory) throws Exception {
+        browser = new Browser();
+        cluster = TestCluster.in(directory).create();
+        for (var node : cluster.nodes()) {
+            var xml = node.home().resolve("etc/broker.xml");
+            Files.writeString(xml, Files.readString(xml).replace("<address-settings>", SETTINGS));
+        }
+        cluster.startAll();
+        cluster.awaitWhole(TestCluster.PATIENCE);
+        var added = follower()
+                .command(
+                        "credential",
+                        "add",
+                        OPERATOR.secretId(),
+                        "--secret-key=" + OPERATOR.secretKey(),
+                        "--role=" + Credential.ADMINISTRATOR);
+        assertThat(added.exitCode()).as(added.err()).isZero();
+        shop = new Shop(cluster);
+        shop.failOn("com.acme.shipping", 7);
+    }
+
+    @AfterAll
+    static void stop() {
+        if (shop != null) {
+            shop.close();
+        }
+    }
+
+    @AfterEach
+    void noScriptHasFailed() {
+        assertThat(browser.errors()).isEmpty();
+    }
+
+    @Test
+    @Order(1)
+    void everyScreenShowsWhatTheClusterHas() throws Exception {
+        open(follower()).sees("Log in").screenshot("login");
+        browser.press("operator", Keys.TAB, "wrong", Keys.ENTER).sees("The user or the key is wrong.");
+        assertThat(logs()).contains("Console login of \"operator\" from 127.0.0.1 refused", "console    http://");
+
+        logIn(follower(), OPERATOR).sees(leader().label() + " leader", "free of", "7 dead letters");
+        watchCharts().screenshot("overview");
+        browser.click("Queues")
+                .sees("com.acme.shipping", "reminders 12 0 12")
+                .seesNo("– – –")
+                .screenshot("queues");
+        browser.click("orders").sees("CORE", "warehouse").click("Dark or light");
+        watchCharts().screenshot("queue").click("Dark or light");
+        browser.click("Topics").sees("prices 2").seesNo("– – –").screenshot("topics");
+        browser.click("prices").sees("warehouse.labels", "to-orders").screenshot("topic");
+        browser.click("Connections").sees("Sessions", "warehouse").screenshot("connections");
+        browser.resize(390, 800).click("Queues").sees("reminders").screenshot("phone");
+        browser.click("reminders")
+                .sees("Depth")
+                .click("Messages")
+                .choose("delayed")
+                .click("Browse")
+                .sees("pay soon");
+        browser.click("Topics")
+                .click("New topic…")
+                .fill("name", "news")
+                .choose("As CMQ")
+                .click("Create")
+                .sees("Subscriptions made by CMQ");
+    }
+
+    /** Until the rate has had some values; more of them for the pictures of the manual. */
+    private static Browser watchCharts() {
+        var wanted = System.getProperty("quorummq.screenshots") == null ? 2 : 12;
+        var seen = new HashSet<String>();
+        await().atMost(TestCluster.PATIENCE).pollInterval(Duration.ofSeconds(1)).until(() -> {
+            Pattern.compile("In [1-9]\\S* Out \\S+")
+                    .matcher(browser.text())
+                    .results()
+                    .forEach(rates -> seen.add(rates.group()));
+            return seen.size() >= wanted;
+        });
+        return browser;
+    }
+
+    @Test
+    void aQueueIsMadeFilledBrowsedPurgedAndDeleted() {
+        logIn(follower(), OPERATOR)
+                .click("Queues")
+                .click("New queue…")
+                .fill("name", "org.scratch")
+                .click("Create");
+        browser.click("Send…").fill("msgBody", "grüße & 100%").click("Send").sees("Sent message");
+        shop.send("org.scratch", new byte[] {0, (byte) 0xff, 'A'});
+        shop.send("org.scratch", "many", Collections.nCopies(21, "filler").toArray(String[]::new));
+
+        browser.click("Messages")
+                .sees("grüße & 100%")
+                .clickFirst("binary", "button")
+                .sees("00 ff 41 ..A")
+                .press(Keys.ESCAPE);
+        browser.click("Next")
+                .sees("21–23")
+                .fill("selector", "note IS NULL")
+                .click("Browse")
+                .sees("grüße")
+                .seesNo("filler");
+        browser.click("Purge…").click("Purge").sees("Purged 23 messages.", "No visible messages");
+        browser.click("Delete…")
+                .click("Delete")
+                .sees("Deleted org.scratch.")
+                .fill("search", "scratch")
+                .sees("Nothing matches.");
+
+        assertThat(logs()).containsPattern("audit.*operator.*PurgeQueue.*org.scratch");
+    }
+
+    @Test
+    void aQueueIsChangedRewoundAndTraced() throws Exception {
+        var cmq = shop.cmq();
+        cmq.sendMessage("invoices", "invoice 1", Duration.ZERO).join();
+        var received =
+                cmq.receiveMessage("invoices", Duration.ofSeconds(30)).join().orElseThrow();
+        cmq.deleteMessage("invoices", received.receiptHandle()).join();
+        logIn(follower(), OPERATOR)
+                .click("Queues")
+                .click("invoices")
+                .click("Trace")
+                .sees("produced", "delivered")
+                .screenshot("trace");
+
+        browser.click("Attributes").sees("Retention").screenshot("attributes");
+        browser.fill("visibilityTimeout", "99999").click("Preview…").sees("43200");
+        browser.fill("visibilityTimeout", "45")
+                .fill("deadLetterQueueName", "reminders")
+                .fill("maxReceiveCount", "3");
+        browser.click("Preview…").sees("30 → 45").click("Save").sees("Saved");
+        browser.click("Activity")
+                .sees("Depth")
+                .click("Attributes")
+                .holds("document.forms[0].deadLetterQueueName.value === 'reminders'");
+        browser.click("Rewind…")
+                .click("Preview")
+                .sees("1 message will come again")
+                .click("Rewind")
+                .sees("Rewound");
+
+        assertThat(shop.call("GetQueueAttributes", Map.of("queueName", "invoices"))
+                        .number("visibilityTimeout"))
+                .isEqualTo(45);
+        awaitBodies("invoices", List.of("invoice 1"));
+    }
+
+    @Test
+    void queuesAreSearchedPagedAndSorted() {
+        for (var n = 100; n < 155; n++) {
+            shop.call("DeclareQueue", Map.of("queueName", "tenant." + n));
+        }
+        shop.send("tenant.154", "", "one");
+
+        logIn(follower(), OPERATOR)
+                .click("Queues")
+                .sees("reminders")
+                .press("/tenant")
+                .sees("1–50 of 55")
+                .seesNo("tenant.154");
+        browser.click("Next").sees("51–55 of 55", "tenant.154");
+        browser.click("Messages").sees("1–50 of 55", "Dead-lettered tenant.154");
+    }
+
+    @Test
+    void deadLettersArePutBackMovedAndDiscarded() throws Exception {
+        var bodies = shop.failOn("com.acme.payments", 24);
+        shop.call("DeclareQueue", Map.of("queueName", "parked"));
+        logIn(follower(), OPERATOR).click("Dead letters").click("Browse 24");
+        browser.clickFirst(":4701,", "input")
+                .clickFirst(":4702,", "input")
+                .sees("2 selected messages")
+                .screenshot("messages");
+        browser.click("Move…")
+                .fill("targetQueue", "parked")
+                .click("Move")
+                .sees("parked done 2")
+                .seesNo(":4701,");
+        awaitBodies("parked", bodies.subList(1, 3));
+
+        browser.clickFirst(":4700,", "button")
+                .sees("\"account\": 9007199254740993", "note express", "Attempts 1", "History", "com.acme.payments")
+                .screenshot("message");
+        browser.click("Discard…").click("Discard").sees("discarded done 1");
+
+        browser.click("Dead letters")
+                .click("Browse 21", "Put back…")
+                .fill("rate", "1")
+                .click("Put back");
+        browser.sees("running").screenshot("dead-letters").click("Stop").sees("cancelled");
+        browser.click("com.acme.payments", "Put back…").click("Put back");
+        awaitBodies("com.acme.payments", bodies.subList(3, 24));
+        assertThat(shop.bodies("com.acme.shipping")).isEmpty();
+    }
+
+    @Test
+    void deadLettersThatTwoOperatorsPutBackAtOnceArriveOnce() throws Exception {
+        var bodies = shop.failOn("com.acme.refunds", 60);
+        var colleague = ConsoleClient.of(leader().at(Port.ADMIN))
+                .loggedIn(cluster.access().credential());
+        logIn(follower(), OPERATOR)
+                .click("Dead letters")
+                .click("Browse 60", "Put back…")
+                .fill("rate", "10");
+
+        var begun = colleague.call(
+                "MoveMessages", Map.of("queueName", "DLQ", "sourceQueue", "com.acme.refunds", "rate", "10"));
+        browser.click("Put back").sees("Moves");
+        await().atMost(TestCluster.PATIENCE)
+                .until(() -> !colleague.call("DescribeMoves", Map.of()).body().contains("running"));
+
+        assertThat(begun.body()).contains("moveId");
+        awaitBodies("com.acme.refunds", bodies);
+    }
+
+    @Test
+    void namesAndBodiesStayText() {
+        var name = MARKUP + "\"&tab=%/?";
+        var noImage = "!document.querySelector('main img, main script')";
+        logIn(follower(), OPERATOR)
+                .click("Queues")
+                .click("New queue…")
+                .fill("name", name)
+                .click("Create");
+        browser.click("Send…")
+                .fill("msgBody", "<script>alert(2)</script>")
+                .click("Send")
+                .sees("Sent message");
+        shop.send("marked", MARKUP, "</pre>" + MARKUP);
+
+        browser.click("Queues")
+                .sees("marked")
+                .click(name)
+                .sees("Depth")
+                .click("Messages")
+                .sees(name, "<script>alert(2)</script>")
+                .holds(noImage);
+        browser.click("Queues").click("marked").sees("Depth").click("Messages").clickFirst("</pre>", "button");
+        browser.sees("note " + MARKUP, "</pre>" + MARKUP).holds(noImage);
+    }
+
+    @Test
+    void aUserWithFewRightsSeesAndDoesLittleUntilRemoved() throws Exception {
+        logIn(follower(), OPERATOR)
+                .click("Users")
+                .click("New user…")
+                .fill("user", "helpdesk")
+                .click("Add")
+                .sees("Copy the key");
+        var helpdesk = new Credential("helpdesk", browser.text().replaceFirst(".* Key (\\w+).*", "$1"));
+        browser.click("Close")
+                .click("helpdesk", "Roles…")
+                .fill("roles", "support")
+                .click("Save")
+                .sees("helpdesk support")
+                .screenshot("users");
+
+        logIn(follower(), helpdesk).click("Queues").sees("reminders").seesNo("orders", "Users");
+        browser.click("reminders").click("Purge…").click("Purge").sees("You lack a permission");
+        ConsoleClient.of(leader().at(Port.ADMIN)).loggedIn(OPERATOR).call("RemoveUser", Map.of("user", "helpdesk"));
+
+        browser.sees("Your session has ended.");
+        assertThat(logs())
+                .contains(
+                        "): credential-add-with-roles operator",
+                        "(command line of n",
+                        "operator (console): credential-set helpdesk, roles [support]",
+                        "operator (console): credential-remove helpdesk")
+                .doesNotContain(helpdesk.secretKey(), OPERATOR.secretKey());
+    }
+
+    @Test
+    void aSessionIsValidAndEndedOnEveryNode() throws Exception {
+        var session = ConsoleClient.of(follower().at(Port.ADMIN)).loggedIn(OPERATOR);
+        var everywhere = cluster.nodes().stream()
+                .map(node -> session.at(node.at(Port.ADMIN)))
+                .toList();
+        assertThat(everywhere)
+                .allSatisfy(one -> assertThat(one.status("DescribeSession")).isEqualTo(200));
+
+        session.status("LogOut");
+
+        everywhere.forEach(
+                one -> await().atMost(TestCluster.PATIENCE).until(() -> one.status("DescribeSession") == 401));
+    }
+
+    @Test
+    @Order(Integer.MAX_VALUE)
+    void theConsoleOutlivesItsNodeTheLeaderAndTheMajority() throws Exception {
+        shop.rest();
+        var first = leader();
+        logIn(first, OPERATOR).sees(first.label() + " leader");
+        first.kill();
+        browser.sees("This node does not answer.");
+        var second = cluster.awaitOtherLeader(first, TestCluster.PATIENCE);
+        var last = follower();
+
+        browser.click("Go on at " + last.label())
+                .sees(first.label() + " away", second.label() + " leader", "7 dead letters")
+                .screenshot("failover");
+        browser.click("Queues")
+                .click("reminders")
+                .sees("Delayed 12")
+                .click("Topics")
+                .sees("prices")
+                .click("Dead letters")
+                .sees("Browse 7");
+        browser.click("Connections")
+                .sees("There is no connection")
+                .click("Users")
+                .sees("quorummq-admin");
+
+        last.command("cluster", "transfer", last.label());
+        browser.sees(last.label() + " leads now, in place of " + second.label());
+        second.kill();
+        browser.sees("No node leads at the moment.");
+        logIn(last, OPERATOR).sees(second.label() + " away", "a majority of the nodes is missing");
+
+        first.start();
+        browser.sees("Delayed 12").seesNo("No node leads").click("Log out").sees("Log in");
+    }
+
+    private static Browser open(LocalNode node) {
+        return browser.open("http://" + node.at(Port.ADMIN));
+    }
+
+    private static Browser logIn(LocalNode node, Credential user) {
+        return open(node)
+                .fill("user", user.secretId())
+                .fill("key", user.secretKey())
+                .click("Log in")
+                .sees("Log out");
+    }
+
+    private static void awaitBodies(String queue, List<String> bodies) {
+        await().atMost(TestCluster.PATIENCE)
+                .untilAsserted(() -> assertThat(shop.bodies(queue)).containsExactlyInAnyOrderElementsOf(bodies));
+    }
+
+    private static LocalNode leader() throws InterruptedException {
+        return cluster.awaitLeader(TestCluster.PATIENCE);
+    }
+
+    private static LocalNode follower() {
+        return cluster.followers().get(0);
+    }
+
+    private static String logs() {
+        return cluster.nodes().stream().map(LocalNode::said).collect(Collectors.joining());
+    }
+}

@@ -1,0 +1,125 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.system;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorummq.cmqclient.CmqClient;
+import io.quorummq.cmqclient.CmqReply;
+import io.quorummq.config.Port;
+import io.quorummq.core.thread.Unattended;
+import io.quorummq.torture.cluster.LocalCluster;
+import jakarta.jms.JMSContext;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
+
+/** An application for an operator to look at: queues and a topic of CMQ and of JMS, and orders that flow. */
+final class Shop implements AutoCloseable {
+    private final CmqClient cmq;
+    private final ActiveMQConnectionFactory factory;
+    private final JMSContext jms;
+    private final JMSContext warehouse;
+    private final ScheduledExecutorService customers = Executors.newSingleThreadScheduledExecutor();
+
+    Shop(LocalCluster cluster) {
+        var user = cluster.access().credential();
+        cmq = cluster.cmq(cluster.followers().get(0));
+        cmq.createQueue("orders", Map.of()).join();
+        cmq.createQueue("invoices", Map.of("trace", "1", "rewindSeconds", "3600"))
+                .join();
+        cmq.createQueue("reminders", Map.of()).join();
+        cmq.batchSendMessage("reminders", Collections.nCopies(12, "pay soon"), Duration.ofHours(1))
+                .join();
+        call("CreateTopic", Map.of("topicName", "prices"));
+        call(
+                "Subscribe",
+                Map.of(
+                        "topicName",
+                        "prices",
+                        "subscriptionName",
+                        "to-orders",
+                        "protocol",
+                        "queue",
+                        "endpoint",
+                        "orders"));
+        factory = new ActiveMQConnectionFactory(
+                "tcp://" + cluster.leader().orElseThrow().at(Port.CORE), user.secretId(), user.secretKey());
+        jms = factory.createContext(JMSContext.SESSION_TRANSACTED);
+        warehouse = factory.createContext();
+        warehouse.setClientID("warehouse");
+        warehouse
+                .createDurableConsumer(warehouse.createTopic("prices"), "labels")
+                .close();
+        warehouse.createConsumer(warehouse.createQueue("orders")).setMessageListener(order -> {});
+        var random = new Random(1);
+        Unattended.every(
+                customers,
+                Duration.ofMillis(500),
+                () -> cmq.batchSendMessage(
+                                "orders", Collections.nCopies(random.nextInt(1, 9), "order"), Duration.ofSeconds(2))
+                        .join());
+    }
+
+    CmqClient cmq() {
+        return cmq;
+    }
+
+    CmqReply call(String action, Map<String, String> parameters) {
+        return cmq.call(action, parameters).join();
+    }
+
+    /** With a property {@code note}. */
+    void send(String queue, String note, String... bodies) {
+        var producer = jms.createProducer().setProperty("note", note);
+        var destination = jms.createQueue(queue);
+        Stream.of(bodies).forEach(body -> producer.send(destination, body));
+        jms.commit();
+    }
+
+    void send(String queue, byte[] body) {
+        jms.createProducer().send(jms.createQueue(queue), body);
+        jms.commit();
+    }
+
+    /** Sends so many to a queue that gives up after one attempt, and fails on each; answers their bodies. */
+    List<String> failOn(String queue, int count) {
+        var bodies = IntStream.range(0, count)
+                .mapToObj(n -> "{\"order\":" + (4700 + n) + ",\"amount\":19.90,\"account\":9007199254740993}")
+                .toList();
+        send(queue, "express", bodies.toArray(String[]::new));
+        try (var consumer = jms.createConsumer(jms.createQueue(queue))) {
+            bodies.forEach(body -> assertThat(consumer.receive(TestCluster.PATIENCE.toMillis()))
+                    .isNotNull());
+            jms.rollback();
+        }
+        return bodies;
+    }
+
+    /** Of the visible messages. */
+    List<String> bodies(String queue) {
+        return call("BrowseMessages", Map.of("queueName", queue, "limit", "100")).objects("msgList").stream()
+                .map(message -> (String) message.get("body"))
+                .toList();
+    }
+
+    /** Its JMS clients go, and nobody orders any more. */
+    void rest() {
+        customers.shutdown();
+        warehouse.close();
+        jms.close();
+        factory.close();
+    }
+
+    @Override
+    public void close() {
+        rest();
+        cmq.close();
+    }
+}

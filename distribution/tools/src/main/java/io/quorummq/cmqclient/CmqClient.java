@@ -2,9 +2,7 @@
 package io.quorummq.cmqclient;
 
 import io.quorummq.core.credential.Credential;
-import java.io.IOException;
 import java.net.URI;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -15,22 +13,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
-import org.eclipse.jetty.client.BytesRequestContent;
-import org.eclipse.jetty.client.HttpClient;
-import org.eclipse.jetty.client.Response;
-import org.eclipse.jetty.client.Result;
-import org.eclipse.jetty.client.transport.HttpClientTransportOverHTTP;
-import org.eclipse.jetty.http.HttpCookieStore;
-import org.eclipse.jetty.http.HttpField;
-import org.eclipse.jetty.http.HttpHeader;
-import org.eclipse.jetty.http.HttpMethod;
-import org.eclipse.jetty.http.HttpStatus;
-import org.eclipse.jetty.http.PreEncodedHttpField;
-import org.eclipse.jetty.io.ClientConnector;
-import org.eclipse.jetty.util.thread.QueuedThreadPool;
 
 /**
  * Calls the CMQ HTTP API of one endpoint without holding a thread per call: signed form POSTs over a bounded pool of
@@ -42,7 +26,7 @@ import org.eclipse.jetty.util.thread.QueuedThreadPool;
  */
 public final class CmqClient implements AutoCloseable {
     /** Longest wait of a receive that leaves the waiting time to the queue. */
-    private static final Duration QUEUE_WAIT_MAX = Duration.ofSeconds(30);
+    static final Duration QUEUE_WAIT_MAX = Duration.ofSeconds(30);
 
     /** What a node does at once or not at all; other actions may wait for messages, or have a whole queue to go through. */
     private static final Set<String> QUICK =
@@ -52,16 +36,10 @@ public final class CmqClient implements AutoCloseable {
     private static final int PARTIAL_DELETE = 6010;
     private static final int DELETE_FAILED = 6020;
     private static final Set<Integer> REPORTS_EACH_HANDLE = Set.of(0, PARTIAL_DELETE, DELETE_FAILED);
-    /** Sixteen bodies of a megabyte in all, each byte escaped, and the rest of the answer. */
-    private static final int ANSWER_BYTES_MAX = 16 << 20;
-
-    private static final String FORM = "application/x-www-form-urlencoded";
-
     private final Endpoint endpoint;
-    private final CmqClientSettings settings;
+    private final Duration timeout;
     private final SignedForm form;
-    private final HttpField host;
-    private final HttpClient http;
+    private final Transport transport;
 
     /**
      * A started client; {@link #close} ends it. No connection is opened before the first call.
@@ -74,37 +52,26 @@ public final class CmqClient implements AutoCloseable {
             CmqClientSettings settings,
             InstantSource clock,
             RandomGenerator random) {
-        this.endpoint = Endpoint.of(endpoint);
-        this.settings = settings;
-        this.form = new SignedForm(this.endpoint, credential, clock, random.nextInt(1 << 30));
-        this.host = new PreEncodedHttpField(HttpHeader.HOST, this.endpoint.host());
-        this.http = started(settings);
+        this(
+                Endpoint.of(endpoint),
+                credential,
+                settings.timeout(),
+                clock,
+                random,
+                to -> new PooledTransport(to, settings));
     }
 
-    private static HttpClient started(CmqClientSettings settings) {
-        var connector = new ClientConnector();
-        connector.setSelectors(1);
-        var http = new HttpClient(new HttpClientTransportOverHTTP(connector));
-        var threads = new QueuedThreadPool(settings.threads(), Math.min(settings.threads(), 3));
-        threads.setName("cmq-client");
-        threads.setDaemon(true);
-        http.setExecutor(threads);
-        http.setMaxConnectionsPerDestination(settings.maxConnections());
-        http.setMaxRequestsQueuedPerDestination(settings.maxWaitingCalls());
-        http.setConnectTimeout(settings.timeout().toMillis());
-        http.setIdleTimeout(
-                settings.timeout().plus(QUEUE_WAIT_MAX).plus(QUEUE_WAIT_MAX).toMillis());
-        http.setFollowRedirects(false);
-        http.setUserAgentField(null);
-        http.setHttpCookieStore(new HttpCookieStore.Empty());
-        try {
-            http.start();
-        } catch (Exception e) {
-            throw new IllegalStateException("the HTTP client did not start: " + e.getMessage(), e);
-        }
-        http.getContentDecoderFactories().clear();
-        http.getProtocolHandlers().clear();
-        return http;
+    private CmqClient(
+            Endpoint endpoint,
+            Credential credential,
+            Duration timeout,
+            InstantSource clock,
+            RandomGenerator random,
+            Function<Endpoint, Transport> transport) {
+        this.endpoint = endpoint;
+        this.timeout = timeout;
+        this.form = new SignedForm(endpoint, credential, clock, random.nextInt(1 << 30));
+        this.transport = transport.apply(endpoint);
     }
 
     /** Creates a queue with attributes by their CMQ names; gives its id. */
@@ -235,23 +202,13 @@ public final class CmqClient implements AutoCloseable {
     /** Ends the client: calls under way fail, connections are closed. */
     @Override
     public void close() {
-        try {
-            http.stop();
-        } catch (Exception e) {
-            throw new IllegalStateException("the HTTP client did not stop: " + e.getMessage(), e);
-        }
+        transport.close();
     }
 
     private CompletableFuture<CmqReply> exchange(String action, Map<String, String> parameters, Duration wait) {
-        var answer = new Answer(action, endpoint.uri());
-        http.newRequest(endpoint.uri())
-                .method(HttpMethod.POST)
-                .path(endpoint.path())
-                .headers(headers -> headers.put(host))
-                .body(new BytesRequestContent(FORM, form.of(action, parameters)))
-                .timeout(settings.timeout().plus(wait).toMillis(), TimeUnit.MILLISECONDS)
-                .send(answer);
-        return answer.reply;
+        var call = new Call(action, endpoint.uri(), form.of(action, parameters), timeout.plus(wait));
+        transport.post(call);
+        return call.reply();
     }
 
     private static <T> CompletableFuture<T> orWhenNothing(
@@ -311,50 +268,5 @@ public final class CmqClient implements AutoCloseable {
                 (int) CmqReply.number(message, "dequeueCount"),
                 CmqReply.text(message, "deadLetterSourceQueue"),
                 CmqReply.text(message, "deadLetterReason"));
-    }
-
-    /** Gathers the bytes of one answer and completes its call. */
-    private static final class Answer implements Response.Listener {
-        private final String action;
-        private final URI endpoint;
-        private final Bytes bytes = new Bytes(512);
-        private final CompletableFuture<CmqReply> reply = new CompletableFuture<>();
-
-        Answer(String action, URI endpoint) {
-            this.action = action;
-            this.endpoint = endpoint;
-        }
-
-        @Override
-        public void onContent(Response response, ByteBuffer content) {
-            if (bytes.length() + content.remaining() > ANSWER_BYTES_MAX) {
-                var unused = response.abort(
-                        new IllegalStateException("the answer is longer than " + ANSWER_BYTES_MAX + " bytes"));
-                return;
-            }
-            bytes.add(content);
-        }
-
-        @Override
-        public void onComplete(Result result) {
-            var failure = result.getFailure();
-            if (failure != null) {
-                var reason = failure.getMessage() == null ? failure.getClass().getSimpleName() : failure.getMessage();
-                reply.completeExceptionally(new CmqTransportException(action, endpoint, reason, failure));
-                return;
-            }
-            int status = result.getResponse().getStatus();
-            if (status != HttpStatus.OK_200) {
-                reply.completeExceptionally(
-                        new CmqTransportException(action, endpoint, "HTTP status " + status + " instead of an answer"));
-                return;
-            }
-            try {
-                reply.complete(CmqReply.parse(bytes.array(), bytes.length()));
-            } catch (IOException e) {
-                reply.completeExceptionally(
-                        new CmqTransportException(action, endpoint, "not a CMQ answer: " + e.getMessage(), e));
-            }
-        }
     }
 }

@@ -1,0 +1,69 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.cmqclient;
+
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.URI;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/** One signed form on its way: gathers the bytes of its answer, and makes a reply or a failure of them. */
+final class Call {
+    static final String CONTENT_TYPE = "application/x-www-form-urlencoded";
+
+    /** Sixteen bodies of a megabyte in all, each byte escaped, and the rest of the answer. */
+    private static final int ANSWER_BYTES_MAX = 16 << 20;
+
+    private final String action;
+    private final URI endpoint;
+    private final byte[] form;
+    private final Duration timeout;
+    private final Bytes answer = new Bytes(512);
+    private final CompletableFuture<CmqReply> reply = new CompletableFuture<>();
+
+    Call(String action, URI endpoint, byte[] form, Duration timeout) {
+        this.action = action;
+        this.endpoint = endpoint;
+        this.form = form;
+        this.timeout = timeout;
+    }
+
+    byte[] form() {
+        return form;
+    }
+
+    Duration timeout() {
+        return timeout;
+    }
+
+    CompletableFuture<CmqReply> reply() {
+        return reply;
+    }
+
+    void add(ByteBuffer content) throws IOException {
+        if (answer.length() + content.remaining() > ANSWER_BYTES_MAX) {
+            throw new IOException("the answer is longer than " + ANSWER_BYTES_MAX + " bytes");
+        }
+        answer.add(content);
+    }
+
+    void end(int status) {
+        if (status != HttpURLConnection.HTTP_OK) {
+            reply.completeExceptionally(
+                    new CmqTransportException(action, endpoint, "HTTP status " + status + " instead of an answer"));
+            return;
+        }
+        try {
+            reply.complete(CmqReply.parse(answer.array(), answer.length()));
+        } catch (IOException e) {
+            reply.completeExceptionally(
+                    new CmqTransportException(action, endpoint, "not a CMQ answer: " + e.getMessage(), e));
+        }
+    }
+
+    void fail(Throwable failure) {
+        var reason = failure.getMessage() == null ? failure.getClass().getSimpleName() : failure.getMessage();
+        reply.completeExceptionally(new CmqTransportException(action, endpoint, reason, failure));
+    }
+}

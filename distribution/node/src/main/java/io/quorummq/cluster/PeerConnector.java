@@ -21,8 +21,8 @@ public final class PeerConnector implements ClusterConnector {
         }
         var cluster = ClusterConfiguration.read(home.cluster());
         try {
-            var calls =
-                    new PeerCalls(cluster.clusterId(), TlsFiles.in(home.tls()).orElse(null), Runnable::run);
+            var calls = PeerCalls.ofCommand(
+                    cluster.clusterId(), TlsFiles.in(home.tls()).orElse(null));
             var user = System.getProperty("user.name") + " (command line of " + cluster.self() + ")";
             return new PeerSession(new ClusterClient(cluster, own(home, cluster), calls).by(user), cluster, calls);
         } catch (IOException e) {

@@ -25,6 +25,9 @@ import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelOption;
+import org.apache.ratis.thirdparty.io.netty.channel.EventLoopGroup;
+import org.apache.ratis.thirdparty.io.netty.channel.nio.NioEventLoopGroup;
+import org.apache.ratis.thirdparty.io.netty.channel.socket.nio.NioSocketChannel;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,6 +50,9 @@ public final class PeerCalls implements Peers, AutoCloseable {
     private final Executor executor;
     private final Map<NodeAddress, ManagedChannel> channels = new ConcurrentHashMap<>();
     private final Map<NodeAddress, String> refusedConnections = new ConcurrentHashMap<>();
+    /** Null where gRPC's threads are used. */
+    private final @Nullable EventLoopGroup ownThread;
+
     private boolean closed;
 
     /**
@@ -54,9 +60,19 @@ public final class PeerCalls implements Peers, AutoCloseable {
      * @param executor where futures complete
      */
     public PeerCalls(UUID cluster, @Nullable TlsFiles tls, Executor executor) {
+        this(cluster, tls, executor, null);
+    }
+
+    private PeerCalls(UUID cluster, @Nullable TlsFiles tls, Executor executor, @Nullable EventLoopGroup ownThread) {
+        this.ownThread = ownThread;
         this.cluster = cluster;
         this.tls = tls;
         this.executor = executor;
+    }
+
+    /** With a thread that ends when they are closed: gRPC's linger, and a process that exits waits 300 ms for them. */
+    public static PeerCalls ofCommand(UUID cluster, @Nullable TlsFiles tls) {
+        return new PeerCalls(cluster, tls, Runnable::run, new NioEventLoopGroup(1));
     }
 
     @Override
@@ -112,6 +128,9 @@ public final class PeerCalls implements Peers, AutoCloseable {
                 .disableRetry()
                 // a proxy of the environment is none of a cluster's
                 .proxyDetector(address -> null);
+        if (ownThread != null) {
+            builder.eventLoopGroup(ownThread).channelType(NioSocketChannel.class);
+        }
         if (tls == null) {
             builder.usePlaintext();
         } else {
@@ -155,8 +174,11 @@ public final class PeerCalls implements Peers, AutoCloseable {
                 }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                return;
+                break;
             }
+        }
+        if (ownThread != null) {
+            var unused = ownThread.shutdownGracefully(0, 0, TimeUnit.SECONDS);
         }
     }
 

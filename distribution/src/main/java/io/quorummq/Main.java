@@ -31,6 +31,10 @@ import io.quorummq.torture.TortureCommand;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.InstantSource;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
 import picocli.CommandLine;
 
 /** Where the program starts: lists all commands and hands the command line to the one it names. */
@@ -43,38 +47,44 @@ public final class Main {
     /** Runs one command and ends the process with its exit code. */
     public static void main(String[] args) {
         Logging.off();
-        System.exit(QuorumMq.commandLine(args, commands()).execute(args));
+        System.exit(execute(args));
+    }
+
+    static int execute(String... words) {
+        return QuorumMq.commandLine(List.of(words), commands()).execute(words);
     }
 
     /** All commands. */
     public static CommandLine commandLine() {
-        return QuorumMq.commandLine(commands());
+        return QuorumMq.commandLine(List.of(), commands());
     }
 
-    private static Object[] commands() {
-        return new Object[] {
-            new RunCommand(CLOCK, RANDOM),
-            new CreateCommand(CLOCK, RANDOM),
-            new CheckCommand(),
-            new DemoCommand(CLOCK, RANDOM),
-            new QueueCommand(cmq()),
-            new SendCommand(cmq(), System.in),
-            new ReceiveCommand(cmq()),
-            new TopicCommand(cmq()),
-            new SubscriptionCommand(cmq()),
-            new PublishCommand(cmq(), System.in),
-            new TraceCommand(cmq()),
-            new CredentialCommand(new PeerConnector(), RANDOM),
-            new ClusterCommand(new PeerConnector(), CLOCK, RANDOM, Pause.real(), System::nanoTime),
-            new BenchCommand(login(), CLOCK, RANDOM),
-            new TortureCommand(RANDOM, CLOCK, System.getenv(), System::nanoTime),
-            new BackupCommand(new PeerConnector()),
-            new RestoreCommand(),
-            new ImportCommand(CLOCK),
-            new ClassArchiveCommand(),
-            new CompletionCommand(),
-            new HelpCommand()
-        };
+    private static Map<String, Supplier<Object>> commands() {
+        var all = new LinkedHashMap<String, Supplier<Object>>();
+        all.put("run", () -> new RunCommand(CLOCK, RANDOM));
+        all.put("create", () -> new CreateCommand(CLOCK, RANDOM));
+        all.put("check", CheckCommand::new);
+        all.put("demo", () -> new DemoCommand(CLOCK, RANDOM));
+        all.put("queue", () -> new QueueCommand(cmq()));
+        all.put("send", () -> new SendCommand(cmq(), System.in));
+        all.put("receive", () -> new ReceiveCommand(cmq()));
+        all.put("topic", () -> new TopicCommand(cmq()));
+        all.put("subscription", () -> new SubscriptionCommand(cmq()));
+        all.put("publish", () -> new PublishCommand(cmq(), System.in));
+        all.put("trace", () -> new TraceCommand(cmq()));
+        all.put("credential", () -> new CredentialCommand(new PeerConnector(), RANDOM));
+        all.put(
+                "cluster",
+                () -> new ClusterCommand(new PeerConnector(), CLOCK, RANDOM, Pause.real(), System::nanoTime));
+        all.put("bench", () -> new BenchCommand(login(), CLOCK, RANDOM));
+        all.put("torture", () -> new TortureCommand(RANDOM, CLOCK, System.getenv(), System::nanoTime));
+        all.put("backup", () -> new BackupCommand(new PeerConnector()));
+        all.put("restore", RestoreCommand::new);
+        all.put("import", () -> new ImportCommand(CLOCK));
+        all.put("class-archive", ClassArchiveCommand::new);
+        all.put("completion", CompletionCommand::new);
+        all.put("help", HelpCommand::new);
+        return all;
     }
 
     private static CmqCommands cmq() {

@@ -34,20 +34,25 @@ final class ClassArchive {
     /** Does not wait, and harms nobody if it cannot be made. */
     void makeLater() {
         ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(new DaemonThreads("class-archive"));
-        Unattended.after(timer, REST, this::make);
+        // that of commands takes few seconds, and is wanted as soon as there is a node to call
+        Unattended.after(timer, Duration.ZERO, () -> make(true));
+        Unattended.after(timer, REST, () -> make(false));
         timer.shutdown();
     }
 
     /** The launcher, which does nothing where there is one. */
-    ProcessBuilder maker() {
+    ProcessBuilder maker(boolean isClientAlone) {
         var launcher = installation.directory().resolve("bin").resolve("quorummq");
         var maker = new ProcessBuilder(new ArrayList<>(List.of(launcher.toString(), "class-archive")));
+        if (isClientAlone) {
+            maker.command().add("--client");
+        }
         maker.environment().put("QUORUMMQ_HOME", home.directory().toString());
         return maker;
     }
 
-    private void make() {
-        var maker = maker().redirectOutput(Redirect.DISCARD).redirectError(Redirect.DISCARD);
+    private void make(boolean isClientAlone) {
+        var maker = maker(isClientAlone).redirectOutput(Redirect.DISCARD).redirectError(Redirect.DISCARD);
         maker.command().addAll(0, List.of("nice", "-n", "19"));
         try {
             var process = maker.start();

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /** {@code class-archive} with options; without any the launcher does it before there is a Java process. */
 @Command(
@@ -17,10 +18,13 @@ public final class ClassArchiveCommand implements Callable<Integer> {
     @Mixin
     private HomeOption home = new HomeOption();
 
+    @Option(names = "--client", description = "only the smaller one, for commands that call a node")
+    private boolean isClientAlone;
+
     @Override
     public Integer call() throws IOException, InterruptedException {
         return new ClassArchive(Installation.ofThisProcess(), home.home())
-                .maker()
+                .maker(isClientAlone)
                 .inheritIO()
                 .start()
                 .waitFor();

@@ -41,6 +41,7 @@ import picocli.CommandLine.Spec;
 /** {@code cluster status|add|remove|replace|transfer|verify|renew-certificates}: the nodes of a running cluster, asked from any of its instances. */
 @Command(
         name = "cluster",
+        addMethodSubcommands = false,
         description = "Show, check and change the nodes of a running cluster, from any of its instances.",
         mixinStandardHelpOptions = true,
         versionProvider = Version.class)

@@ -2,7 +2,6 @@
 package io.quorummq.cli;
 
 import io.quorummq.cmqclient.CmqClient;
-import io.quorummq.cmqclient.CmqClientSettings;
 import io.quorummq.cmqclient.CmqRefusal;
 import io.quorummq.cmqclient.CmqTransportException;
 import io.quorummq.cmqclient.LoginOptions;
@@ -90,7 +89,7 @@ public final class CmqCommands {
     private CmqClient client(CommandSpec command) {
         try {
             var given = endpoint != null ? endpoint : login.endpoint().orElse(URI.create(DEFAULT_ENDPOINT));
-            return new CmqClient(given, login.required(), CmqClientSettings.DEFAULT, clock, random);
+            return CmqClient.blocking(given, login.required(), clock, random);
         } catch (CredentialException | IllegalArgumentException e) {
             throw new ParameterException(command.commandLine(), e.getMessage(), e);
         }

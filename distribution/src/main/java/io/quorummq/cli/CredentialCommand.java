@@ -25,6 +25,7 @@ import picocli.CommandLine.Spec;
 /** Changes who may use a cluster; all its nodes follow at once. */
 @Command(
         name = "credential",
+        addMethodSubcommands = false,
         description = "Add, list, change or remove credentials of the cluster; all its nodes follow at once.",
         mixinStandardHelpOptions = true,
         versionProvider = Version.class)

@@ -16,6 +16,7 @@ import picocli.CommandLine.Spec;
 /** {@code queue list|show|create|set|delete|clear|rewind}: the queues of a running node. */
 @Command(
         name = "queue",
+        addMethodSubcommands = false,
         mixinStandardHelpOptions = true,
         description = "List, show, create, change, delete, clear and rewind queues of a running node.")
 public final class QueueCommand implements Runnable {

@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cli;
 
-import java.util.stream.Stream;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -24,27 +26,46 @@ public final class QuorumMq implements Runnable {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
-    /** The same for these words, without the sub-commands that they do not ask for: reading what all take costs each start a tenth. */
-    public static CommandLine commandLine(String[] words, Object... commands) {
-        return commandLine(Stream.of(commands)
-                .filter(command -> words.length > 0 && isAlone(words[0], command))
-                .findFirst()
-                .map(wanted -> new Object[] {wanted})
-                .orElse(commands));
-    }
-
-    /** Whether the word names this command, and the command does not speak of others. */
-    private static boolean isAlone(String word, Object command) {
-        var about = command.getClass().getAnnotation(Command.class);
-        return about.name().equals(word) && !about.helpCommand();
+    /** The parser of these words, without the commands that they do not ask for: reading what all take would double the time of one. */
+    public static CommandLine commandLine(List<String> words, Map<String, Supplier<Object>> commands) {
+        var named = words.isEmpty() ? null : commands.get(words.get(0));
+        var command = named == null ? null : named.get();
+        if (command == null || about(command).helpCommand()) {
+            return commandLine(commands.values().stream().map(Supplier::get).toArray());
+        }
+        return configured(
+                new CommandLine(new QuorumMq()).addSubcommand(parser(command, words.size() > 1 ? words.get(1) : "")));
     }
 
     /** The parser of a command line with these sub-commands, with our way to tell errors. */
     public static CommandLine commandLine(Object... commands) {
         var line = new CommandLine(new QuorumMq());
         for (var command : commands) {
-            line.addSubcommand(command);
+            line.addSubcommand(parser(command, ""));
         }
+        return configured(line);
+    }
+
+    /** A command that says {@code addMethodSubcommands = false} gets the one of this name, or all if it has none such. */
+    static CommandLine parser(Object command, String subcommand) {
+        var line = new CommandLine(command);
+        if (!about(command).addMethodSubcommands()) {
+            var all = CommandLine.getCommandMethods(command.getClass(), null);
+            var named = all.stream()
+                    .filter(method -> method.getAnnotation(Command.class).name().equals(subcommand))
+                    .toList();
+            for (var method : named.isEmpty() ? all : named) {
+                line.addSubcommand(method);
+            }
+        }
+        return line;
+    }
+
+    private static Command about(Object command) {
+        return command.getClass().getAnnotation(Command.class);
+    }
+
+    private static CommandLine configured(CommandLine line) {
         // the text of a message may begin with @
         line.setExpandAtFiles(false);
         line.setCaseInsensitiveEnumValuesAllowed(true);

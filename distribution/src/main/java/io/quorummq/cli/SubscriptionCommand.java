@@ -18,6 +18,7 @@ import picocli.CommandLine.Spec;
 /** {@code subscription list|show|create|set|delete}: who gets the messages of the topics of a running node. */
 @Command(
         name = "subscription",
+        addMethodSubcommands = false,
         mixinStandardHelpOptions = true,
         description = "List, show, create, change and delete subscriptions to topics of a running node.")
 public final class SubscriptionCommand implements Runnable {

@@ -16,6 +16,7 @@ import picocli.CommandLine.Spec;
 /** {@code topic list|show|create|set|delete}: the topics of a running node. */
 @Command(
         name = "topic",
+        addMethodSubcommands = false,
         mixinStandardHelpOptions = true,
         description = "List, show, create, change and delete topics of a running node.")
 public final class TopicCommand implements Runnable {

@@ -22,6 +22,7 @@ final class ClassArchiveTest {
         for word in "$@"; do
             case $word in
                 -XX:ArchiveClassesAtExit=*) echo classes >"${word#*=}"; exit 0 ;;
+                -XX:SharedArchiveFile=*.part-*) echo commands >"${word#*=}"; exit 0 ;;
             esac
         done
         echo "$@"
@@ -55,6 +56,21 @@ final class ClassArchiveTest {
         assertThat(outdated).doesNotExist();
         assertThat(ofAnotherJava).exists();
         assertThat(launch("run")).contains("-XX:SharedArchiveFile=" + made);
+    }
+
+    @Test
+    void commandsThatCallANodeHaveTheirOwnAndOnlyTheJarsTheyNeed() throws Exception {
+        Files.writeString(lib.resolve("picocli-1.jar"), "needed");
+
+        var made = Path.of(launch("class-archive", "--client"));
+        launch("class-archive");
+
+        assertThat(made).hasContent("commands");
+        assertThat(launch("queue", "list"))
+                .contains("-XX:SharedArchiveFile=" + made, "picocli-1.jar")
+                .doesNotContain("one.jar");
+        assertThat(launch("cluster", "add", "status")).contains("one.jar");
+        assertThat(launch("run")).doesNotContain(made.toString(), "BytecodeVerification");
     }
 
     @Test

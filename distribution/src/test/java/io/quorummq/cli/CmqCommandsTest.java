@@ -25,7 +25,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import picocli.CommandLine;
 
 @Timeout(30)
 class CmqCommandsTest {
@@ -389,7 +388,7 @@ class CmqCommandsTest {
     }
 
     private int run(String endpoint, Map<String, String> environment, String input, String... arguments) {
-        var line = new CommandLine(command(arguments[0], environment, input))
+        var line = QuorumMq.parser(command(arguments[0], environment, input), "")
                 .setOut(new PrintWriter(out, true))
                 .setErr(new PrintWriter(err, true));
         var rest = new String[arguments.length + 1];

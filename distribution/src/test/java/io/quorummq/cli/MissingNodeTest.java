@@ -23,7 +23,6 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import picocli.CommandLine;
 
 /** Commands of a home whose node has not said where it is: it is down, or was just started. */
 @Timeout(30)
@@ -72,7 +71,7 @@ final class MissingNodeTest {
 
     private int list(Home home) {
         var commands = new CmqCommands(SECRETS, directory, InstantSource.system(), new Random(1));
-        return new CommandLine(new QueueCommand(commands))
+        return QuorumMq.parser(new QueueCommand(commands), "")
                 .setErr(new PrintWriter(err, true))
                 .setOut(new PrintWriter(new StringWriter()))
                 .execute("list", "--home", home.directory().toString());

@@ -74,6 +74,13 @@ public final class CmqClient implements AutoCloseable {
         this.transport = transport.apply(endpoint);
     }
 
+    /** A client whose methods return when the answer is there: for a command, which would take longer to start a pool than to end. */
+    public static CmqClient blocking(URI endpoint, Credential credential, InstantSource clock, RandomGenerator random) {
+        var timeout = CmqClientSettings.DEFAULT.timeout();
+        return new CmqClient(
+                Endpoint.of(endpoint), credential, timeout, clock, random, to -> new BlockingTransport(to, timeout));
+    }
+
     /** Creates a queue with attributes by their CMQ names; gives its id. */
     public CompletableFuture<String> createQueue(String queue, Map<String, String> attributes) {
         return call("CreateQueue", named(queue, attributes)).thenApply(reply -> reply.text("queueId"));

@@ -9,6 +9,7 @@ import io.quorummq.core.credential.Credential;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
@@ -202,6 +203,26 @@ class CmqClientTest {
             assertThat(failure(client.sendMessage("q", "a", Duration.ZERO))).isInstanceOf(CmqTransportException.class);
 
             never.complete(OK + "}");
+        }
+    }
+
+    @Test
+    void aBlockingClientDoesNotSendAgainWhenItsConnectionBreaks() throws Exception {
+        try (var server = new ServerSocket(0, 2, InetAddress.getLoopbackAddress());
+                var client = CmqClient.blocking(
+                        URI.create("http://127.0.0.1:" + server.getLocalPort()),
+                        CmqServerDouble.CREDENTIAL,
+                        InstantSource.fixed(NOON),
+                        new Random(1))) {
+            var sent = CompletableFuture.supplyAsync(
+                    () -> client.sendMessage("q", "a", Duration.ZERO).join());
+            try (var first = server.accept()) {
+                first.shutdownOutput();
+                assertThat(failure(sent)).isInstanceOf(CmqTransportException.class);
+            }
+
+            server.setSoTimeout(1);
+            assertThatThrownBy(server::accept).isInstanceOf(SocketTimeoutException.class);
         }
     }
 

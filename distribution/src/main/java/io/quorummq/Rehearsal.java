@@ -1,0 +1,113 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.sun.net.httpserver.HttpServer;
+import io.quorummq.cli.Logging;
+import io.quorummq.cluster.ClusterRequest;
+import io.quorummq.cluster.ClusterStatus;
+import io.quorummq.cluster.ClusterStatus.ReplicaStatus;
+import io.quorummq.cluster.ClusterStatus.ShardStatus;
+import io.quorummq.config.Home;
+import io.quorummq.replication.peer.NodeAddress;
+import io.quorummq.replication.peer.PeerPort;
+import io.quorummq.replication.peer.PeerService;
+import io.quorummq.replication.peer.PeerServices;
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+
+/** Runs commands so that the launcher can archive the classes which they load. It answers them itself: a node would add all of its own. */
+public final class Rehearsal {
+    private static final String HOST = "127.0.0.1";
+    private static final List<String> COMMANDS = List.of(
+            "queue list",
+            "queue list --json",
+            "queue show q",
+            "queue create q trace=1",
+            "send q text",
+            "receive q",
+            "topic list",
+            "subscription list t",
+            "publish t text",
+            "credential list",
+            "cluster status");
+    private static final String ANSWER = """
+        {"code":0,"message":"","createTime":1,"msgList":[{"msgId":"1"}],"msgInfoList":[{"msgId":"1"}],
+         "queueList":[{"queueName":"q","oldestMillis":1}]}""";
+
+    private Rehearsal() {}
+
+    /** Leaves a home in the directory for temporary files, which the launcher deletes. */
+    public static void main(String[] args) throws IOException {
+        Logging.off();
+        var cluster = new UUID(0, 1);
+        var peer = freeAddress();
+        var port = new PeerPort(new PeerServices(cluster, Runnable::run).add(new Status()), null).listen(peer);
+        var http = answering();
+        try (port) {
+            var home = home(cluster, peer, http.getAddress().getPort());
+            for (var command : COMMANDS) {
+                if (Main.execute(Stream.concat(Stream.of(command.split(" ")), Stream.of("--home=" + home.directory()))
+                                .toArray(String[]::new))
+                        != 0) {
+                    throw new IllegalStateException(command + " failed");
+                }
+            }
+        } finally {
+            http.stop(0);
+        }
+    }
+
+    private static NodeAddress freeAddress() throws IOException {
+        try (var socket = new ServerSocket()) {
+            socket.bind(new InetSocketAddress(HOST, 0));
+            return new NodeAddress(HOST, socket.getLocalPort());
+        }
+    }
+
+    private static HttpServer answering() throws IOException {
+        var http = HttpServer.create(new InetSocketAddress(HOST, 0), 0);
+        var answer = ANSWER.getBytes(UTF_8);
+        http.createContext("/", exchange -> {
+            try (exchange) {
+                exchange.sendResponseHeaders(HttpURLConnection.HTTP_OK, answer.length);
+                exchange.getResponseBody().write(answer);
+            }
+        });
+        http.start();
+        return http;
+    }
+
+    private static Home home(UUID cluster, NodeAddress peer, int cmqPort) throws IOException {
+        var home = Home.at(Files.createTempDirectory("rehearsal"));
+        Files.createDirectories(home.etc());
+        Files.createDirectories(home.data());
+        Files.writeString(home.credentials(), "AKIDrehearsal key");
+        Files.writeString(home.cluster(), "version=1\ncluster.id=" + cluster + "\nnode.id=n1\nnode.n1=" + peer);
+        Files.writeString(home.cmqEndpoint(), "http://" + HOST + ":" + cmqPort);
+        return home;
+    }
+
+    private static final class Status implements PeerService {
+        @Override
+        public String name() {
+            return ClusterRequest.SERVICE;
+        }
+
+        @Override
+        public CompletableFuture<byte[]> call(byte[] request) {
+            var replica = new ReplicaStatus("n1", "", HOST, ReplicaStatus.LEADER, 1, 1, 0, 0, 0.0, ReplicaStatus.OK, 1);
+            return CompletableFuture.completedFuture(
+                    new ClusterStatus("", List.of(new ShardStatus("0", "n1", 1, List.of(replica))), List.of(), 1)
+                            .bytes());
+        }
+    }
+}

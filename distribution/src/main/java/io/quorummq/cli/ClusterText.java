@@ -91,20 +91,6 @@ final class ClusterText {
     }
 
     private static void table(List<List<String>> rows, PrintWriter out) {
-        int columns = rows.get(0).size();
-        var widths = new int[columns];
-        for (var row : rows) {
-            for (int i = 0; i < columns; i++) {
-                widths[i] = Math.max(widths[i], row.get(i).length());
-            }
-        }
-        for (var row : rows) {
-            var line = new StringBuilder();
-            for (int i = 0; i < columns; i++) {
-                line.append(row.get(i));
-                line.append(" ".repeat(widths[i] - row.get(i).length() + 2));
-            }
-            out.println("  " + line.toString().stripTrailing());
-        }
+        new Table(rows).lines(column -> false).forEach(line -> out.println("  " + line));
     }
 }

@@ -10,18 +10,23 @@ record TimeLeft(Duration time) {
         if (time.isNegative() || time.toSeconds() == 0) {
             return "now";
         }
-        if (time.toDays() > 0) {
-            return in(time.toDays(), "d", time.toHoursPart(), "h");
-        }
-        if (time.toHours() > 0) {
-            return in(time.toHours(), "h", time.toMinutesPart(), "min");
-        }
-        return time.toMinutes() > 0
-                ? in(time.toMinutes(), "min", time.toSecondsPart(), "s")
-                : "in " + time.toSeconds() + " s";
+        return "in " + span();
     }
 
-    private static String in(long great, String unit, long small, String smallUnit) {
-        return "in " + great + " " + unit + (small == 0 ? "" : " " + small + " " + smallUnit);
+    /** Such as 3 h 12 min. */
+    String span() {
+        if (time.toDays() > 0) {
+            return units(time.toDays(), "d", time.toHoursPart(), "h");
+        }
+        if (time.toHours() > 0) {
+            return units(time.toHours(), "h", time.toMinutesPart(), "min");
+        }
+        return time.toMinutes() > 0
+                ? units(time.toMinutes(), "min", time.toSecondsPart(), "s")
+                : time.toSeconds() + " s";
+    }
+
+    private static String units(long great, String unit, long small, String smallUnit) {
+        return great + " " + unit + (small == 0 ? "" : " " + small + " " + smallUnit);
     }
 }

@@ -8,6 +8,7 @@ import io.quorummq.cli.ClassArchiveCommand;
 import io.quorummq.cli.ClusterCommand;
 import io.quorummq.cli.CmqCommands;
 import io.quorummq.cli.CompletionCommand;
+import io.quorummq.cli.ConnectionsCommand;
 import io.quorummq.cli.CreateCommand;
 import io.quorummq.cli.CredentialCommand;
 import io.quorummq.cli.DemoCommand;
@@ -28,6 +29,8 @@ import io.quorummq.cluster.PeerConnector;
 import io.quorummq.cmqclient.LoginOptions;
 import io.quorummq.replication.identity.Pause;
 import io.quorummq.torture.TortureCommand;
+import java.io.PrintWriter;
+import java.nio.charset.Charset;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.InstantSource;
@@ -51,7 +54,9 @@ public final class Main {
     }
 
     static int execute(String... words) {
-        return QuorumMq.commandLine(List.of(words), commands()).execute(words);
+        // picocli's own writer does not notice that a pipe has lost its reader
+        var out = new PrintWriter(System.out, true, Charset.defaultCharset());
+        return QuorumMq.commandLine(List.of(words), commands()).setOut(out).execute(words);
     }
 
     /** All commands. */
@@ -72,6 +77,7 @@ public final class Main {
         all.put("subscription", () -> new SubscriptionCommand(cmq()));
         all.put("publish", () -> new PublishCommand(cmq(), System.in));
         all.put("trace", () -> new TraceCommand(cmq()));
+        all.put("connections", () -> new ConnectionsCommand(cmq()));
         all.put("credential", () -> new CredentialCommand(new PeerConnector(), RANDOM));
         all.put(
                 "cluster",

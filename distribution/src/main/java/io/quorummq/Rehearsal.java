@@ -30,6 +30,10 @@ public final class Rehearsal {
     private static final List<String> COMMANDS = List.of(
             "queue list",
             "queue list --json",
+            "queue list --table",
+            "queue browse q",
+            "queue redrive q --no-wait",
+            "connections",
             "queue show q",
             "queue create q trace=1",
             "send q text",

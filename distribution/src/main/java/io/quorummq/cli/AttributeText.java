@@ -15,12 +15,15 @@ final class AttributeText {
 
     /** @param isNone whether the value of this name is a number that stands for none */
     static void print(PrintWriter out, Map<String, Object> members, Predicate<String> isNone) {
-        members.forEach(
-                (name, value) -> out.printf("%-20s %s%n", name, isNone.test(name) ? "none" : shown(name, value)));
+        members.forEach((name, value) ->
+                out.printf("%-20s %s%n", name, isNone.test(name) ? "none" : Terminal.printable(shown(name, value))));
     }
 
     /** CMQ's times are seconds since 1970, which only programs can read. */
     private static Object shown(String name, Object value) {
+        if (name.endsWith("Millis") && value instanceof Number millis) {
+            return millis.longValue() == 0 ? "none" : Instant.ofEpochMilli(millis.longValue());
+        }
         if (!TIMES.contains(name) || !(value instanceof Number seconds)) {
             return value;
         }

@@ -5,8 +5,10 @@ import io.quorummq.cmqclient.CmqClient;
 import io.quorummq.cmqclient.CmqRefusal;
 import io.quorummq.cmqclient.CmqTransportException;
 import io.quorummq.cmqclient.LoginOptions;
+import io.quorummq.core.CmqError;
 import io.quorummq.core.credential.CredentialException;
 import io.quorummq.core.file.FileFailure;
+import io.quorummq.core.thread.FutureFailure;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.ConnectException;
@@ -35,6 +37,7 @@ public final class CmqCommands {
 
     private final InstantSource clock;
     private final RandomGenerator random;
+    private final Terminal terminal;
 
     @Option(
             names = "--endpoint",
@@ -50,6 +53,16 @@ public final class CmqCommands {
     /** The options as a command sees them; time and randomness for the signatures. */
     public CmqCommands(
             Map<String, String> environment, Path workingDirectory, InstantSource clock, RandomGenerator random) {
+        this(environment, workingDirectory, clock, random, Terminal.ofThisProcess());
+    }
+
+    CmqCommands(
+            Map<String, String> environment,
+            Path workingDirectory,
+            InstantSource clock,
+            RandomGenerator random,
+            Terminal terminal) {
+        this.terminal = terminal;
         this.login = new LoginOptions(environment, workingDirectory);
         this.clock = clock;
         this.random = random;
@@ -64,7 +77,7 @@ public final class CmqCommands {
             return 0;
         } catch (CompletionException e) {
             if (e.getCause() instanceof CmqRefusal || e.getCause() instanceof CmqTransportException) {
-                return failed(command, e.getCause().getMessage() + advice(e.getCause()));
+                return failed(command, e.getCause().getMessage() + advice(e));
             }
             throw e;
         } catch (IOException e) {
@@ -81,6 +94,10 @@ public final class CmqCommands {
         }
     }
 
+    Terminal terminal() {
+        return terminal;
+    }
+
     /** How long it is until then. */
     TimeLeft until(Instant time) {
         return new TimeLeft(Duration.between(clock.instant(), time));
@@ -95,7 +112,11 @@ public final class CmqCommands {
         }
     }
 
-    private String advice(Throwable failure) {
+    private String advice(CompletionException thrown) {
+        if (CmqRefusal.is(thrown, CmqError.UNKNOWN_ACTION)) {
+            return "; this node or its leader is older than this command";
+        }
+        var failure = FutureFailure.cause(thrown);
         return endpoint == null && failure.getCause() instanceof ConnectException ? "; " + login.howToStart() : "";
     }
 

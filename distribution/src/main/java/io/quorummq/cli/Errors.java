@@ -56,6 +56,6 @@ final class Errors {
     }
 
     private static void print(CommandLine command, String text) {
-        command.getErr().println("quorummq: " + text.strip().replaceAll("\\s*\\R\\s*", "; "));
+        command.getErr().println("quorummq: " + Terminal.printable(text.strip().replaceAll("\\s*\\R\\s*", "; ")));
     }
 }

@@ -4,6 +4,7 @@ package io.quorummq.cli;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -13,14 +14,13 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code queue list|show|create|set|delete|clear|rewind}: the queues of a running node. */
+/** {@code queue}: the queues and messages of a running node. */
 @Command(
         name = "queue",
         addMethodSubcommands = false,
         mixinStandardHelpOptions = true,
-        description = "List, show, create, change, delete, clear and rewind queues of a running node.")
+        description = "List and change queues of a running node; browse, move and purge their messages.")
 public final class QueueCommand implements Runnable {
-    private static final Listing QUEUES = new Listing("ListQueue", "queueList");
     private static final String ATTRIBUTES =
             "attributes by their CMQ names, in any letter case: maxMsgHeapNum, pollingWaitSeconds, visibilityTimeout,"
                     + " maxMsgSize, msgRetentionSeconds, rewindSeconds, trace, deadLetterPolicy; the value none takes one away";
@@ -32,7 +32,7 @@ public final class QueueCommand implements Runnable {
     @SuppressWarnings("NullAway.Init") // set before any command runs
     private CommandSpec spec;
 
-    private final AgeCheck ages;
+    private final Consent consent;
 
     /** The options are shared by all sub-commands. */
     public QueueCommand(CmqCommands commands) {
@@ -41,29 +41,34 @@ public final class QueueCommand implements Runnable {
 
     QueueCommand(CmqCommands commands, Consent consent) {
         this.commands = commands;
-        this.ages = new AgeCheck(consent);
+        this.consent = consent;
     }
 
     @Override
     public void run() {
         throw new ParameterException(
-                spec.commandLine(), "queue needs a command: list, show, create, set, delete, clear or rewind");
+                spec.commandLine(),
+                "queue needs a command: list, show, create, set, delete, clear, rewind, browse, consumers,"
+                        + " dead-letters, move, redrive, purge, moves or cancel");
     }
 
-    @Command(name = "list", mixinStandardHelpOptions = true, description = "List queues.")
+    @Command(
+            name = "list",
+            mixinStandardHelpOptions = true,
+            description = "List queues with their counts; into a pipe, their names alone.")
     int list(
             @Parameters(arity = "0..1", paramLabel = "WORD", description = "only queues whose name contains it")
                     @Nullable
                     String word,
-            @Option(names = "--json", description = "as a JSON array") boolean json) {
-        return commands.run(spec, (client, out) -> {
-            var queues = QUEUES.all(client, Map.of("searchWord", word == null ? "" : word));
-            if (json) {
-                JsonOut.print(out, queues);
-            } else {
-                queues.forEach(queue -> out.println(queue.get("queueName")));
-            }
-        });
+            @Option(
+                            names = "--sort",
+                            paramLabel = "BY",
+                            defaultValue = "name",
+                            description =
+                                    "name (default); or the greatest first: messages, oldest, consumers, deadLettered")
+                    String sort,
+            @Mixin ListOptions list) {
+        return list.print(commands, spec, Report.QUEUES, Map.of("searchWord", word == null ? "" : word, "sort", sort));
     }
 
     @Command(
@@ -74,7 +79,7 @@ public final class QueueCommand implements Runnable {
             @Parameters(paramLabel = "QUEUE", description = "its name") String queue,
             @Option(names = "--json", description = "as a JSON object") boolean json) {
         return commands.run(spec, (client, out) -> {
-            var description = client.queueAttributes(queue).join();
+            var description = new NamedQueue(client, queue).describe();
             if (json) {
                 JsonOut.print(out, description.members());
             } else {
@@ -120,7 +125,8 @@ public final class QueueCommand implements Runnable {
                 noLimits);
         return commands.run(spec, (client, out) -> {
             if (!yes) {
-                ages.check(client, queue, changes, spec.commandLine().getErr());
+                new AgeCheck(consent)
+                        .check(client, queue, changes, spec.commandLine().getErr());
             }
             client.setQueueAttributes(queue, changes).join();
         });
@@ -128,7 +134,7 @@ public final class QueueCommand implements Runnable {
 
     @Command(name = "delete", mixinStandardHelpOptions = true, description = "Delete a queue and its messages.")
     int delete(@Parameters(paramLabel = "QUEUE", description = "its name") String queue) {
-        return commands.run(spec, (client, out) -> client.deleteQueue(queue).join());
+        return commands.run(spec, (client, out) -> new NamedQueue(client, queue).delete());
     }
 
     @Command(
@@ -149,6 +155,94 @@ public final class QueueCommand implements Runnable {
 
     @Command(name = "clear", mixinStandardHelpOptions = true, description = "Delete a queue's messages.")
     int clear(@Parameters(paramLabel = "QUEUE", description = "its name") String queue) {
-        return commands.run(spec, (client, out) -> client.clearQueue(queue).join());
+        return commands.run(spec, (client, out) -> new NamedQueue(client, queue).clear());
+    }
+
+    @Command(
+            name = "browse",
+            mixinStandardHelpOptions = true,
+            description = "Show messages of a queue, and leave them as they are.")
+    int browse(
+            @Parameters(index = "0", paramLabel = "QUEUE", description = "its name") String queue,
+            @Mixin BrowseOptions browse) {
+        return commands.run(spec, (client, out) -> browse.print(client, queue, spec.commandLine()));
+    }
+
+    @Command(
+            name = "consumers",
+            mixinStandardHelpOptions = true,
+            description = "List who receives from a queue by JMS, AMQP and the like.")
+    int consumers(
+            @Parameters(index = "0", paramLabel = "QUEUE", description = "its name") String queue,
+            @Mixin ListOptions list) {
+        return list.print(commands, spec, Report.CONSUMERS, Map.of("queueName", queue));
+    }
+
+    @Command(
+            name = "dead-letters",
+            mixinStandardHelpOptions = true,
+            description = "List dead letters by where they are, where they came from, and why.")
+    int deadLetters(
+            @Parameters(
+                            arity = "0..1",
+                            paramLabel = "WORD",
+                            description = "only those whose queue, source or reason contains it")
+                    @Nullable
+                    String word,
+            @Mixin ListOptions list) {
+        return list.search(commands, spec, Report.DEAD_LETTERS, word);
+    }
+
+    @Command(
+            name = "move",
+            mixinStandardHelpOptions = true,
+            description = "Move visible messages to another queue, each exactly once.")
+    int move(
+            @Parameters(index = "0", paramLabel = "QUEUE", description = "where they are") String queue,
+            @Parameters(index = "1", paramLabel = "TARGET", converter = NotBlank.class, description = "where they go")
+                    String target,
+            @Mixin MoveOptions options) {
+        return options.move(commands, spec, queue, target);
+    }
+
+    @Command(
+            name = "redrive",
+            mixinStandardHelpOptions = true,
+            description = "Put dead letters back into the queues that they came from, each exactly once.")
+    int redrive(
+            @Parameters(index = "0", paramLabel = "QUEUE", description = "where they are, such as DLQ") String queue,
+            @Mixin MoveOptions options) {
+        return options.move(commands, spec, queue, null);
+    }
+
+    @Command(
+            name = "purge",
+            mixinStandardHelpOptions = true,
+            description = "Delete all messages of a queue, or a selection of the visible ones, and say how many.")
+    int purge(
+            @Parameters(index = "0", paramLabel = "QUEUE", description = "its name") String queue,
+            @Option(names = "--yes", description = "do not ask at a terminal") boolean yes,
+            @Mixin MoveOptions options) {
+        return options.purge(commands, spec, queue, yes ? question -> Optional.of(true) : consent);
+    }
+
+    @Command(
+            name = "moves",
+            mixinStandardHelpOptions = true,
+            description = "List the moves that run and the last that ended.")
+    int moves(
+            @Parameters(arity = "0..1", paramLabel = "WORD", description = "only those whose queue contains it")
+                    @Nullable
+                    String word,
+            @Mixin ListOptions list) {
+        return list.search(commands, spec, Report.MOVES, word);
+    }
+
+    @Command(name = "cancel", mixinStandardHelpOptions = true, description = "Stop a move; what has moved stays so.")
+    int cancel(@Parameters(paramLabel = "MOVE", description = "its id, as 'queue moves' lists it") String id) {
+        return commands.run(spec, (client, out) -> {
+            var move = client.answer("CancelMove", Map.of("moveId", id));
+            out.println(move.text("state") + ": " + MoveProgress.counts(move));
+        });
     }
 }

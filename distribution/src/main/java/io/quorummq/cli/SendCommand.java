@@ -59,7 +59,7 @@ public final class SendCommand implements Callable<Integer> {
         var text = PipedBody.NAME.equals(body) ? piped.read(spec, exact) : body;
         return commands.run(
                 spec,
-                (client, out) -> out.println(client.sendMessage(queue, text, Duration.ofSeconds(delaySeconds))
-                        .join()));
+                (client, out) ->
+                        out.println(new NamedQueue(client, queue).send(text, Duration.ofSeconds(delaySeconds))));
     }
 }

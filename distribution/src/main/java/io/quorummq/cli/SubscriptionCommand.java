@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cli;
 
+import io.quorummq.cmqclient.Listing;
+import io.quorummq.cmqclient.Row;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,7 +24,7 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         description = "List, show, create, change and delete subscriptions to topics of a running node.")
 public final class SubscriptionCommand implements Runnable {
-    private static final Listing SUBSCRIPTIONS = new Listing("ListSubscriptionByTopic", "subscriptionList");
+
     private static final List<String> LISTS = List.of("filterTag", "bindingKey");
     private static final List<String> OF_ENDPOINTS =
             List.of("notifyStrategy", "notifyContentFormat", "deadLetterQueueName", "signatureKey", "ordered");
@@ -70,8 +72,11 @@ public final class SubscriptionCommand implements Runnable {
                     String word,
             @Option(names = "--json", description = "as a JSON array") boolean json) {
         return commands.run(spec, (client, out) -> {
-            var subscriptions =
-                    SUBSCRIPTIONS.all(client, Map.of("topicName", topic, "searchWord", word == null ? "" : word));
+            var subscriptions = Listing.SUBSCRIPTIONS
+                    .all(client, Map.of("topicName", topic, "searchWord", word == null ? "" : word))
+                    .stream()
+                    .map(Row::members)
+                    .toList();
             if (json) {
                 JsonOut.print(out, subscriptions);
             } else {

@@ -20,7 +20,6 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         description = "List, show, create, change and delete topics of a running node.")
 public final class TopicCommand implements Runnable {
-    private static final Listing TOPICS = new Listing("ListTopic", "topicList");
     private static final AttributeWords ATTRIBUTES =
             new AttributeWords("a topic", List.of("maxMsgSize", "filterType", "trace"), List.of());
 
@@ -41,20 +40,16 @@ public final class TopicCommand implements Runnable {
         throw new ParameterException(spec.commandLine(), "topic needs a command: list, show, create, set or delete");
     }
 
-    @Command(name = "list", mixinStandardHelpOptions = true, description = "List topics.")
+    @Command(
+            name = "list",
+            mixinStandardHelpOptions = true,
+            description = "List topics with their counts; into a pipe, their names alone.")
     int list(
             @Parameters(arity = "0..1", paramLabel = "WORD", description = "only topics whose name contains it")
                     @Nullable
                     String word,
-            @Option(names = "--json", description = "as a JSON array") boolean json) {
-        return commands.run(spec, (client, out) -> {
-            var topics = TOPICS.all(client, word == null ? Map.of() : Map.of("searchWord", word));
-            if (json) {
-                JsonOut.print(out, topics);
-            } else {
-                topics.forEach(topic -> out.println(topic.get("topicName")));
-            }
-        });
+            @Mixin ListOptions list) {
+        return list.search(commands, spec, Report.TOPICS, word);
     }
 
     @Command(

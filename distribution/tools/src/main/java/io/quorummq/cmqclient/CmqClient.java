@@ -206,6 +206,11 @@ public final class CmqClient implements AutoCloseable {
                 });
     }
 
+    /** Waits for the answer to {@link #call}; a failure is the cause of a {@link java.util.concurrent.CompletionException}. */
+    public Row answer(String action, Map<String, String> parameters) {
+        return new Row(call(action, parameters).join().members());
+    }
+
     /** Ends the client: calls under way fail, connections are closed. */
     @Override
     public void close() {

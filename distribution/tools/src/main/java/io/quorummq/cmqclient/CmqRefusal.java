@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cmqclient;
 
+import io.quorummq.core.CmqError;
+import java.util.concurrent.CompletionException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -20,6 +22,19 @@ public final class CmqRefusal extends RuntimeException {
         this.requestId = reply.requestId();
         Matcher module = MODULE_CODE.matcher(reply.message());
         this.moduleCode = module.lookingAt() ? Integer.parseInt(module.group(1)) : 0;
+    }
+
+    /** Whether a call that was waited for ended with this refusal. */
+    public static boolean is(CompletionException failure, CmqError error) {
+        return failure.getCause() instanceof CmqRefusal refusal
+                && refusal.code == error.code()
+                && refusal.moduleCode == error.moduleCode();
+    }
+
+    /** Whether it may be answered later: no node was reached, or none leads. */
+    public static boolean isTransient(CompletionException failure) {
+        return failure.getCause() instanceof CmqTransportException
+                || (failure.getCause() instanceof CmqRefusal refusal && refusal.code == CmqError.INTERNAL_ERROR.code());
     }
 
     /** The action that was refused. */

@@ -95,8 +95,12 @@ public record CmqReply(int code, String message, String requestId, Map<String, O
     }
 
     /** The objects of a list member; empty when the answer has none of that name. */
-    @SuppressWarnings("unchecked") // the parser makes objects as maps by text only
     public List<Map<String, Object>> objects(String name) {
+        return objects(members, name);
+    }
+
+    @SuppressWarnings("unchecked") // the parser makes objects as maps by text only
+    static List<Map<String, Object>> objects(Map<String, Object> members, String name) {
         var objects = new ArrayList<Map<String, Object>>();
         if (members.get(name) instanceof List<?> items) {
             for (var item : items) {

@@ -1,0 +1,82 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.cli;
+
+import io.quorummq.cmqclient.CmqClient;
+import io.quorummq.cmqclient.Row;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code queue browse}: which messages are shown, and how much of each. */
+final class BrowseOptions {
+    private static final int PAGE_MAX = 100;
+    private static final int OFFSET_MAX = 10_000;
+
+    /** Of all bodies in one answer. */
+    private static final int PAGE_CHARACTERS_MAX = 1 << 20;
+
+    @Mixin
+    private SelectionOptions selection = new SelectionOptions();
+
+    @Option(names = "--delayed", description = "those that wait for their time, instead of the visible ones")
+    private boolean isDelayed;
+
+    @Option(names = "--offset", paramLabel = "N", description = "pass over the first N, up to 10000")
+    private int offset;
+
+    @Option(
+            names = "--limit",
+            paramLabel = "N",
+            converter = Positive.class,
+            description = "how many at most (default: 20)")
+    private int limit = 20;
+
+    @Option(
+            names = "--body-length",
+            paramLabel = "N",
+            description = "characters of each body, up to 65536 (default: 4096)")
+    private int bodyLength = 4096;
+
+    @Option(names = "--json", description = "as a JSON array")
+    private boolean isJson;
+
+    void print(CmqClient client, String queue, CommandLine command) throws IOException {
+        var messages = new ArrayList<Row>();
+        var hasMore = read(client, queue, messages);
+        if (isJson) {
+            JsonOut.print(command.getOut(), messages.stream().map(Row::members).toList());
+        } else {
+            messages.forEach(message -> MessageText.print(command.getOut(), message));
+        }
+        var next = offset + messages.size();
+        if (hasMore) {
+            command.getErr()
+                    .println(
+                            messages.size() == limit && next <= OFFSET_MAX
+                                    ? "there may be more: --offset " + next
+                                    : "there may be more: the node does not search further into the queue");
+        } else if (messages.isEmpty() && !isJson) {
+            command.getErr().println(isDelayed ? "no such delayed message" : "no such visible message");
+        }
+    }
+
+    /** Adds page after page; whether there may be more. */
+    private boolean read(CmqClient client, String queue, List<Row> messages) {
+        var parameters = selection.of(queue);
+        parameters.put("state", isDelayed ? "delayed" : "visible");
+        parameters.put("bodyLength", Integer.toString(bodyLength));
+        var pageMax = Math.min(PAGE_MAX, 1 + PAGE_CHARACTERS_MAX / Math.max(1, bodyLength));
+        while (true) {
+            parameters.put("offset", Integer.toString(offset + messages.size()));
+            parameters.put("limit", Integer.toString(Math.min(pageMax, limit - messages.size())));
+            var page = client.answer("BrowseMessages", parameters);
+            var hasGrown = messages.addAll(page.rows("msgList"));
+            if (!hasGrown || !page.is("more") || messages.size() >= limit || offset + messages.size() > OFFSET_MAX) {
+                return page.is("more");
+            }
+        }
+    }
+}

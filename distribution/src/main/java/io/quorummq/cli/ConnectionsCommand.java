@@ -1,0 +1,42 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.cli;
+
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code connections}: the clients of a running node. */
+@Command(
+        name = "connections",
+        mixinStandardHelpOptions = true,
+        description = "List who is connected by JMS, AMQP and the like.")
+public final class ConnectionsCommand implements Callable<Integer> {
+    @Mixin
+    private CmqCommands commands;
+
+    @Mixin
+    private ListOptions list = new ListOptions();
+
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "WORD",
+            description = "only those whose user, protocol, address or client id contains it")
+    private @Nullable String word;
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    /** Asks the node that these options name. */
+    public ConnectionsCommand(CmqCommands commands) {
+        this.commands = commands;
+    }
+
+    @Override
+    public Integer call() {
+        return list.search(commands, spec, Report.CONNECTIONS, word);
+    }
+}

@@ -1,0 +1,108 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.cli;
+
+import io.quorummq.cmqclient.Row;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+
+/** {@code queue move|redrive|purge}: which messages leave a queue, and how fast. */
+final class MoveOptions {
+    @Mixin
+    private SelectionOptions selection = new SelectionOptions();
+
+    @Option(names = "--max", paramLabel = "N", converter = Positive.class, description = "N messages at most")
+    private int max;
+
+    @Option(
+            names = "--rate",
+            paramLabel = "N",
+            converter = Positive.class,
+            description = "messages a second, up to 100000 (default: 1000)")
+    private int rate;
+
+    @Option(names = "--no-wait", description = "print the id of the move and end; see 'queue moves'")
+    private boolean isDetached;
+
+    @Option(names = "--json", description = "the outcome as a JSON object")
+    private boolean isJson;
+
+    /** @param target null: each dead letter back to where it came from */
+    int move(CmqCommands commands, CommandSpec spec, String queue, @Nullable String target) {
+        var parameters = selection.of(queue);
+        if (target != null) {
+            parameters.put("targetQueue", target);
+        }
+        return run(commands, spec, "MoveMessages", parameters);
+    }
+
+    int purge(CmqCommands commands, CommandSpec spec, String queue, Consent consent) {
+        var isAll = selection.isAll() && max == 0;
+        if (!consent.to("delete " + (isAll ? "all" : "the selected") + " messages of " + Terminal.printable(queue)
+                        + "?")
+                .orElse(true)) {
+            throw new IllegalStateException("nothing was deleted");
+        }
+        if (!isAll || rate > 0 || isDetached) {
+            return run(commands, spec, "DiscardMessages", selection.of(queue));
+        }
+        return commands.run(spec, (client, out) -> {
+            var purged = client.answer("PurgeQueue", Map.of("queueName", queue));
+            if (isJson) {
+                JsonOut.print(out, purged.members());
+            } else {
+                out.println(purged.number("msgCount") + " deleted");
+            }
+        });
+    }
+
+    private int run(CmqCommands commands, CommandSpec spec, String action, Map<String, String> parameters) {
+        if (max > 0) {
+            parameters.put("maxMessages", Integer.toString(max));
+        }
+        if (rate > 0) {
+            parameters.put("rate", Integer.toString(rate));
+        }
+        return commands.run(spec, (client, out) -> {
+            var begun = client.answer(action, parameters);
+            var move = isDetached
+                    ? begun
+                    : new MoveProgress(
+                                    client,
+                                    commands.terminal(),
+                                    spec.commandLine().getErr())
+                            .awaitEnd(begun);
+            if (isJson) {
+                JsonOut.print(out, move.members());
+            } else {
+                out.println(isDetached ? move.text("moveId") : MoveProgress.counts(move));
+            }
+            out.flush();
+            if (!isDetached) {
+                requireWhole(move);
+            }
+        });
+    }
+
+    private void requireWhole(Row move) {
+        var name = "move " + move.text("moveId");
+        var missing = Math.min(selection.ids().size(), max == 0 ? Integer.MAX_VALUE : max) - move.number("moved");
+        if (move.text("state").equals("cancelled")) {
+            throw new IllegalStateException(name + " was cancelled");
+        }
+        if (!move.text("state").equals("done")) {
+            throw new IllegalStateException(name + " failed: " + move.text("problem"));
+        }
+        if (move.number("skipped") > 0) {
+            throw new IllegalStateException(
+                    move.number("skipped") + " could not be moved; the last: " + move.text("problem"));
+        }
+        if (missing > 0) {
+            throw new IllegalStateException(
+                    missing + " of the messages that --id names: not found among the visible ones of "
+                            + move.text("queueName"));
+        }
+    }
+}

@@ -1,0 +1,82 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.cli;
+
+import io.quorummq.cmqclient.CmqClient;
+import io.quorummq.cmqclient.CmqRefusal;
+import io.quorummq.cmqclient.Listing;
+import io.quorummq.cmqclient.Row;
+import io.quorummq.core.thread.FutureFailure;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletionException;
+
+/** Follows a move, which the leader runs, and tells how far it has come. */
+record MoveProgress(CmqClient client, Terminal terminal, PrintWriter err) {
+    private static final Duration PAUSE_FIRST = Duration.ofMillis(20);
+    private static final Duration PAUSE = Duration.ofMillis(500);
+
+    /** A short move ends within these, and nothing is said of its progress. */
+    private static final int QUICK_LOOKS = 10;
+
+    private static final int LOOKS_PER_LOGGED_LINE = 10;
+    private static final int UNANSWERED_LOOKS_MAX = 20;
+
+    static String counts(Row move) {
+        return move.number("moved") + (move.text("kind").equals("discard") ? " deleted, " : " moved, ")
+                + move.number("skipped") + " stayed";
+    }
+
+    /** The move as it ended; throws where that cannot be known. */
+    Row awaitEnd(Row begun) {
+        var move = begun;
+        try {
+            for (var look = -QUICK_LOOKS; move.text("state").equals("running"); look++) {
+                if (look >= 0) {
+                    tell(move, look);
+                }
+                terminal.await(look < 0 ? PAUSE_FIRST : PAUSE);
+                move = next(move);
+            }
+            return move;
+        } finally {
+            err.print(terminal.isPresent() ? Terminal.CLEAR_LINE : "");
+            err.flush();
+        }
+    }
+
+    private void tell(Row move, int look) {
+        if (look == 0) {
+            err.println("this goes on after Ctrl-C; to stop it: quorummq queue cancel " + move.text("moveId"));
+        }
+        if (terminal.isPresent()) {
+            err.print(Terminal.CLEAR_LINE + counts(move) + " so far");
+        } else if (look % LOOKS_PER_LOGGED_LINE == 0) {
+            err.println(counts(move) + " so far");
+        }
+        err.flush();
+    }
+
+    /** One that ended with its leader is not begun again: that would take messages which came since, and count --max anew. */
+    private Row next(Row last) {
+        var id = last.text("moveId");
+        for (var look = 1; ; look++) {
+            try {
+                return Listing.MOVES.all(client, Map.of("moveId", id)).stream()
+                        .findFirst()
+                        .orElseThrow(() -> new IllegalStateException(
+                                "move " + id + " ended with its leader after at least " + counts(last)
+                                        + "; no message is lost or doubled: repeat the command for the rest"));
+            } catch (CompletionException e) {
+                if (look == UNANSWERED_LOOKS_MAX || !CmqRefusal.isTransient(e)) {
+                    throw new IllegalStateException(
+                            "no word of move " + id + " since " + counts(last) + " ("
+                                    + FutureFailure.cause(e).getMessage()
+                                    + "): unless 'quorummq queue moves' lists it at another node, repeat the command for the rest",
+                            e);
+                }
+                terminal.await(PAUSE);
+            }
+        }
+    }
+}

@@ -1,0 +1,126 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.cli;
+
+import static io.quorummq.cli.Column.age;
+import static io.quorummq.cli.Column.count;
+import static io.quorummq.cli.Column.rate;
+import static io.quorummq.cli.Column.text;
+
+import io.quorummq.cmqclient.CmqClient;
+import io.quorummq.cmqclient.CmqRefusal;
+import io.quorummq.cmqclient.Listing;
+import io.quorummq.cmqclient.Row;
+import io.quorummq.core.CmqError;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A list of a node as a table.
+ *
+ * @param names the list of older nodes, which has the first column alone; null if they have none
+ */
+record Report(Listing listing, @Nullable Listing names, List<Column> columns) {
+    static final Report QUEUES = new Report(
+            Listing.QUEUES,
+            Listing.CMQ_QUEUES,
+            List.of(
+                    text("QUEUE", "queueName"),
+                    text("KIND", "kind"),
+                    count("MESSAGES", "messages"),
+                    count("VISIBLE", "visible"),
+                    count("LEASED", "leased"),
+                    count("DELAYED", "delayed"),
+                    count("CONSUMERS", "consumers"),
+                    age("OLDEST", "oldestMillis"),
+                    rate("IN/S", "addedPerSecond"),
+                    rate("OUT/S", "acknowledgedPerSecond"),
+                    rate("DEAD/S", "deadLetteredPerSecond")));
+    static final Report TOPICS = new Report(
+            Listing.TOPICS,
+            Listing.CMQ_TOPICS,
+            List.of(
+                    text("TOPIC", "topicName"),
+                    count("SUBSCRIPTIONS", "subscriptions"),
+                    count("MESSAGES", "messages"),
+                    count("CONSUMERS", "consumers"),
+                    age("OLDEST", "oldestMillis"),
+                    rate("IN/S", "publishedPerSecond"),
+                    rate("OUT/S", "acknowledgedPerSecond")));
+    static final Report CONSUMERS = new Report(
+            Listing.CONSUMERS,
+            null,
+            List.of(
+                    text("USER", "user"),
+                    text("PROTOCOL", "protocol"),
+                    text("FROM", "remoteAddress"),
+                    text("CLIENT ID", "clientId"),
+                    age("AGE", "sinceMillis"),
+                    count("HOLDS", "held"),
+                    text("SELECTOR", "selector")));
+    static final Report CONNECTIONS = new Report(
+            Listing.CONNECTIONS,
+            null,
+            List.of(
+                    text("USER", "user"),
+                    text("PROTOCOL", "protocol"),
+                    text("FROM", "remoteAddress"),
+                    text("CLIENT ID", "clientId"),
+                    age("AGE", "sinceMillis"),
+                    count("SESSIONS", "sessions"),
+                    count("CONSUMERS", "consumers")));
+    static final Report DEAD_LETTERS = new Report(
+            Listing.DEAD_LETTERS,
+            null,
+            List.of(
+                    text("QUEUE", "queueName"),
+                    text("SOURCE", "sourceQueue"),
+                    count("COUNT", "count"),
+                    age("OLDEST", "firstMillis"),
+                    age("NEWEST", "lastMillis"),
+                    text("REASON", "reason")));
+    static final Report MOVES = new Report(
+            Listing.MOVES,
+            null,
+            List.of(
+                    text("MOVE", "moveId"),
+                    text("KIND", "kind"),
+                    text("QUEUE", "queueName"),
+                    text("TARGET", "targetQueue"),
+                    text("STATE", "state"),
+                    count("MOVED", "moved"),
+                    count("STAYED", "skipped"),
+                    age("AGE", "startedMillis"),
+                    text("USER", "user"),
+                    text("PROBLEM", "problem")));
+
+    Listing.Listed read(CmqClient client, Map<String, String> parameters, int limit) {
+        try {
+            return listing.first(limit, client, parameters);
+        } catch (CompletionException e) {
+            if (names == null || !CmqRefusal.is(e, CmqError.UNKNOWN_ACTION)) {
+                throw e;
+            }
+            return names.first(limit, client, parameters);
+        }
+    }
+
+    /** The member that names a row. */
+    String key() {
+        return columns.get(0).member();
+    }
+
+    List<String> table(List<Row> rows, long nowMillis, boolean hasRates) {
+        var shown = columns.stream()
+                .filter(column -> hasRates || column.kind() != Column.Kind.RATE)
+                .toList();
+        var cells = new ArrayList<List<String>>();
+        cells.add(shown.stream().map(Column::heading).toList());
+        for (var row : rows) {
+            cells.add(shown.stream().map(column -> column.cell(row, nowMillis)).toList());
+        }
+        return new Table(cells).lines(index -> shown.get(index).kind() != Column.Kind.TEXT);
+    }
+}

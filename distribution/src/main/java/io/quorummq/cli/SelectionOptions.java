@@ -1,0 +1,59 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.cli;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** Which messages of a queue are meant: all, or those that meet each option. */
+final class SelectionOptions {
+    @Option(
+            names = "--id",
+            paramLabel = "MSG_ID",
+            converter = NotBlank.class,
+            description = "only this message; up to 100 times")
+    private @Nullable Set<String> ids;
+
+    @Option(
+            names = "--source",
+            paramLabel = "QUEUE",
+            converter = NotBlank.class,
+            description = "only dead letters of this queue")
+    private String source = "";
+
+    @Option(
+            names = "--reason",
+            paramLabel = "TEXT",
+            converter = NotBlank.class,
+            description = "only dead letters of this reason, as 'queue dead-letters' prints it")
+    private String reason = "";
+
+    @Option(
+            names = "--selector",
+            paramLabel = "SELECTOR",
+            converter = NotBlank.class,
+            description = "only those that match it, as in JMS: region = 'north'")
+    private String selector = "";
+
+    Set<String> ids() {
+        return ids == null ? Set.of() : ids;
+    }
+
+    boolean isAll() {
+        return ids().isEmpty() && source.isEmpty() && reason.isEmpty() && selector.isEmpty();
+    }
+
+    /** As parameters, to which the caller may add. */
+    Map<String, String> of(String queue) {
+        var parameters = new HashMap<>(
+                Map.of("queueName", queue, "sourceQueue", source, "reason", reason, "selector", selector));
+        parameters.values().removeIf(String::isEmpty);
+        var number = 0;
+        for (var id : ids()) {
+            parameters.put("msgId." + ++number, id);
+        }
+        return parameters;
+    }
+}

@@ -1,0 +1,59 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.cmqclient;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** The lists that a node answers a page at a time. */
+public enum Listing {
+    CMQ_QUEUES("ListQueue", "queueList", 50),
+    CMQ_TOPICS("ListTopic", "topicList", 50),
+    SUBSCRIPTIONS("ListSubscriptionByTopic", "subscriptionList", 50),
+    QUEUES("DescribeQueues", "queueList", 1000),
+    TOPICS("DescribeTopics", "topicList", 1000),
+    CONSUMERS("DescribeConsumers", "consumerList", 1000),
+    CONNECTIONS("DescribeConnections", "connectionList", 1000),
+    DEAD_LETTERS("DescribeDeadLetters", "groupList", 1000),
+    MOVES("DescribeMoves", "moveList", 1000);
+
+    private final String action;
+    private final String member;
+    private final int pageMax;
+
+    Listing(String action, String member, int pageMax) {
+        this.action = action;
+        this.member = member;
+        this.pageMax = pageMax;
+    }
+
+    /** All that is listed with these parameters. */
+    public List<Row> all(CmqClient client, Map<String, String> parameters) {
+        return first(Integer.MAX_VALUE, client, parameters).rows();
+    }
+
+    /** So many at most. */
+    public Listed first(int limit, CmqClient client, Map<String, String> parameters) {
+        var all = new ArrayList<Row>();
+        var page = new HashMap<>(parameters);
+        while (true) {
+            page.put("offset", Integer.toString(all.size()));
+            page.put("limit", Integer.toString(Math.min(pageMax, limit - all.size())));
+            var answer = client.answer(action, page);
+            var rows = answer.rows(member);
+            all.addAll(rows);
+            if (rows.size() < pageMax || all.size() >= limit) {
+                return new Listed(all, answer.number("timeMillis"), answer.is("counting"));
+            }
+        }
+    }
+
+    /**
+     * What was listed.
+     *
+     * @param timeMillis when, by the cluster's clock; 0 in CMQ's own lists
+     * @param isCounting whether the figures are behind
+     */
+    public record Listed(List<Row> rows, long timeMillis, boolean isCounting) {}
+}

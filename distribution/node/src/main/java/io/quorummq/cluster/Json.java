@@ -25,7 +25,7 @@ public final class Json {
     }
 
     /** Fails with {@link IllegalArgumentException} if these bytes are no JSON object. */
-    static Map<String, Object> parse(byte[] bytes) {
+    public static Map<String, Object> parse(byte[] bytes) {
         try (var parser = FACTORY.createParser(bytes)) {
             if (parser.nextToken() != JsonToken.START_OBJECT) {
                 throw new IllegalArgumentException("not a JSON object");
@@ -130,7 +130,8 @@ public final class Json {
         return new IllegalArgumentException(name + "=" + members.get(name) + "; expected: " + expected);
     }
 
-    private static Map<String, Object> object(JsonParser parser) throws IOException {
+    /** The object at whose start the parser is. */
+    public static Map<String, Object> object(JsonParser parser) throws IOException {
         var object = new LinkedHashMap<String, Object>();
         for (var name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
             parser.nextToken();

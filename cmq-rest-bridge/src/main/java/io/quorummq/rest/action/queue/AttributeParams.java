@@ -12,14 +12,14 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /** Attributes of a queue as parameters of a request and as members of an answer. */
-final class AttributeParams {
+public final class AttributeParams {
     /** Takes an attribute away. CMQ has no such value; an empty one, which SDKs send for what they do not set, changes nothing. */
     private static final String NONE = "none";
 
     private AttributeParams() {}
 
     /** What the caller gave of the attributes; the dead-letter policy as JSON or as flat parameters, not as both. */
-    static AttributeChanges changes(Params params) {
+    public static AttributeChanges changes(Params params) {
         var changes = AttributeChanges.none();
         for (var attribute : Attribute.values()) {
             if (isNone(params, attribute.parameter())) {

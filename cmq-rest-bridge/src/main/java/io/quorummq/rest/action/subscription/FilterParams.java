@@ -11,13 +11,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Which messages a subscription gets, as parameters of a request and as members of an answer. */
-final class FilterParams {
+public final class FilterParams {
     private static final int TAGS_MAX = 5;
 
     private FilterParams() {}
 
     /** The filter that the caller gave, if any: tags or binding keys, not both. */
-    static Optional<SubscriptionFilter> filter(Params params) {
+    public static Optional<SubscriptionFilter> filter(Params params) {
         var tags = params.texts("filterTag");
         var keys = params.texts("bindingKey");
         if (!tags.isEmpty() && !keys.isEmpty()) {

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Where a subscription's messages go, as parameters of a request and as members of an answer. */
-final class TargetParams {
+public final class TargetParams {
     private static final String HTTP = "http";
     private static final String QUEUE = "queue";
 
@@ -26,7 +26,7 @@ final class TargetParams {
     private TargetParams() {}
 
     /** The target of a new subscription, with CMQ's defaults for what the caller did not give. */
-    static Target target(Params params) {
+    public static Target target(Params params) {
         var protocol = params.required("protocol");
         var endpoint = params.required("endpoint");
         return switch (protocol.toLowerCase(Locale.ROOT)) {

@@ -14,7 +14,7 @@ import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.utils.SelectorTranslator;
 
 /** Tells the messages of a selection. */
-final class MessageSelector implements Predicate<MessageReference> {
+public final class MessageSelector implements Predicate<MessageReference> {
     private static final int SELECTOR_LENGTH_MAX = 4096;
 
     private final Selection selection;
@@ -23,6 +23,11 @@ final class MessageSelector implements Predicate<MessageReference> {
     MessageSelector(Selection selection) {
         this.selection = selection;
         this.filter = filterOf("selector", selection.selector());
+    }
+
+    /** Refuses what is no selector. */
+    public static void check(String parameter, String text) {
+        filterOf(parameter, text);
     }
 
     /** None for an empty text; refuses what is no selector. */

@@ -11,6 +11,7 @@ import io.quorummq.cli.CompletionCommand;
 import io.quorummq.cli.ConnectionsCommand;
 import io.quorummq.cli.CreateCommand;
 import io.quorummq.cli.CredentialCommand;
+import io.quorummq.cli.DefinitionsCommand;
 import io.quorummq.cli.DemoCommand;
 import io.quorummq.cli.HelpCommand;
 import io.quorummq.cli.ImportCommand;
@@ -78,6 +79,7 @@ public final class Main {
         all.put("publish", () -> new PublishCommand(cmq(), System.in));
         all.put("trace", () -> new TraceCommand(cmq()));
         all.put("connections", () -> new ConnectionsCommand(cmq()));
+        all.put("definitions", () -> new DefinitionsCommand(cmq(), new PeerConnector(), System.in, RANDOM));
         all.put("credential", () -> new CredentialCommand(new PeerConnector(), RANDOM));
         all.put(
                 "cluster",

@@ -34,6 +34,7 @@ public final class Rehearsal {
             "queue browse q",
             "queue redrive q --no-wait",
             "connections",
+            "definitions export",
             "queue show q",
             "queue create q trace=1",
             "send q text",

@@ -5,6 +5,7 @@ import io.quorummq.cmqclient.CmqClient;
 import io.quorummq.cmqclient.CmqRefusal;
 import io.quorummq.cmqclient.CmqTransportException;
 import io.quorummq.cmqclient.LoginOptions;
+import io.quorummq.config.Home;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.credential.CredentialException;
 import io.quorummq.core.file.FileFailure;
@@ -19,6 +20,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneId;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -92,6 +94,11 @@ public final class CmqCommands {
         } catch (TypeConversionException e) {
             throw new ParameterException(command, option + ": " + e.getMessage(), e);
         }
+    }
+
+    /** The home of the node that is called; empty where that is named by its endpoint, and may be of any cluster. */
+    Optional<Home> home() {
+        return endpoint == null ? Optional.of(login.chosenHome()) : Optional.empty();
     }
 
     Terminal terminal() {

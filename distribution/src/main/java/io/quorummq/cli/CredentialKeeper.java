@@ -12,6 +12,7 @@ import io.quorummq.core.artemis.BrokerConfiguration;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.CredentialException;
 import io.quorummq.core.credential.CredentialFile;
+import io.quorummq.definitions.Users;
 import io.quorummq.replication.identity.IdentityFiles;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -19,15 +20,7 @@ import java.util.List;
 import java.util.function.Function;
 
 /** Where the credentials of an instance are changed: in the running cluster, or in its file before its first start. */
-interface CredentialKeeper {
-    List<Credential> list();
-
-    /** Refuses with {@link CredentialException} an id that exists. */
-    void add(Credential added);
-
-    /** Refuses with {@link CredentialException} an id that does not exist, and a change that cannot be. */
-    void change(String secretId, CredentialChange change);
-
+interface CredentialKeeper extends Users {
     /** Refuses with {@link CredentialException} an id that does not exist. */
     void remove(String secretId);
 

@@ -80,7 +80,8 @@ public final class LoginOptions {
                         : "quorummq run --home " + ShellWord.of(chosen.directory()));
     }
 
-    private Home chosenHome() {
+    /** The home that is meant, which need not exist. */
+    public Home chosenHome() {
         return Home.at(home != null ? home : defaultHome());
     }
 

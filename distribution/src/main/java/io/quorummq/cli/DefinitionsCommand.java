@@ -1,0 +1,185 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.cli;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.quorummq.cluster.ClusterConnector;
+import io.quorummq.cluster.ClusterException;
+import io.quorummq.config.Home;
+import io.quorummq.core.ConfigurationException;
+import io.quorummq.core.artemis.BrokerConfiguration;
+import io.quorummq.core.credential.CredentialException;
+import io.quorummq.core.file.FileFailure;
+import io.quorummq.core.file.SyncedFiles;
+import io.quorummq.core.thread.FutureFailure;
+import io.quorummq.definitions.DefinitionsFile;
+import io.quorummq.definitions.Export;
+import io.quorummq.definitions.Import;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.concurrent.CompletionException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code definitions export|import}: what a running cluster is set up with, as a file. */
+@Command(
+        name = "definitions",
+        addMethodSubcommands = false,
+        mixinStandardHelpOptions = true,
+        description = "Export and import queues, topics, subscriptions and users, without messages.")
+public final class DefinitionsCommand implements Runnable {
+    private static final int FILE_BYTES_MAX = 64 << 20;
+
+    private final ClusterConnector connector;
+    private final InputStream input;
+    private final SecureRandom random;
+
+    @Mixin
+    private CmqCommands commands;
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    /** Reaches users through this connector, and draws the keys of new ones from this source. */
+    public DefinitionsCommand(
+            CmqCommands commands, ClusterConnector connector, InputStream input, SecureRandom random) {
+        this.commands = commands;
+        this.connector = connector;
+        this.input = input;
+        this.random = random;
+    }
+
+    @Override
+    public void run() {
+        throw new ParameterException(spec.commandLine(), "definitions needs a command: export or import");
+    }
+
+    @Command(name = "export", mixinStandardHelpOptions = true, description = "Write the definitions as JSON.")
+    int export(
+            @Parameters(
+                            arity = "0..1",
+                            paramLabel = "FILE",
+                            defaultValue = PipedBody.NAME,
+                            description = "made anew, for its owner alone; - or nothing: standard output")
+                    Path file,
+            @Option(names = "--secrets", description = "with the keys of the users; needs a FILE") boolean hasSecrets,
+            @Option(names = "--no-users", description = "without users") boolean isWithoutUsers) {
+        var isPiped = file.toString().equals(PipedBody.NAME);
+        if (isPiped && hasSecrets) {
+            throw new ParameterException(
+                    spec.commandLine(), "--secrets needs a FILE, which only its owner will be able to read");
+        }
+        if (!isPiped) {
+            requireReplaceable(file);
+        }
+        var home = isWithoutUsers ? null : homeOfUsers();
+        return commands.run(spec, (client, out) -> {
+            var definitions = Export.of(
+                    client,
+                    home == null ? List.of() : new CredentialKeeper.OfCluster(home, connector).list(),
+                    hasSecrets);
+            var text = DefinitionsFile.text(definitions);
+            if (isPiped) {
+                out.print(text);
+            } else {
+                SyncedFiles.replace(file, text.getBytes(UTF_8));
+            }
+            if (out.checkError()) {
+                throw new IllegalStateException("standard output did not take the definitions");
+            }
+            for (var name : definitions.signedSubscriptions()) {
+                spec.commandLine()
+                        .getErr()
+                        .println("the signatureKey of subscription " + name
+                                + " is not exported: add it for another cluster");
+            }
+        });
+    }
+
+    @Command(
+            name = "import",
+            mixinStandardHelpOptions = true,
+            description = "Check a whole file, then create and set what it names. Nothing is deleted.")
+    int importFrom(
+            @Parameters(paramLabel = "FILE", description = "as export writes it; -: standard input") Path file,
+            @Option(names = "--dry-run", description = "only say what would change") boolean isDry,
+            @Option(names = "--no-users", description = "pass over the users of the file") boolean isWithoutUsers,
+            @Option(names = "--yes", description = "also set attributes for which messages are too old") boolean yes)
+            throws IOException {
+        var wanted = DefinitionsFile.parse(read(file));
+        var home = isWithoutUsers || !wanted.hasUsers() ? null : homeOfUsers();
+        return commands.run(spec, (client, out) -> {
+            var plan = Import.of(client, wanted, yes);
+            if (home != null) {
+                plan.addUsers(
+                        new CredentialKeeper.OfCluster(home, connector),
+                        () -> BrokerConfiguration.read(home.brokerXml(), home.directory())
+                                .hasPermissions(),
+                        random);
+            }
+            var changes = plan.changes();
+            for (var change : changes) {
+                if (!isDry) {
+                    make(change);
+                }
+                out.println(Terminal.printable(change.text()));
+            }
+            out.println(
+                    changes.isEmpty()
+                            ? "nothing to change"
+                            : (isDry ? "changes that would be made: " : "changes made: ") + changes.size());
+        });
+    }
+
+    private static void make(Import.Change change) {
+        try {
+            change.make().run();
+        } catch (CompletionException | CredentialException | ClusterException e) {
+            throw new IllegalStateException(
+                    "stopped at '" + change.text() + "': "
+                            + FutureFailure.cause(e).getMessage()
+                            + "; what was printed is done, and the same import goes on from here",
+                    e);
+        }
+    }
+
+    /** A new file takes its place, which must not happen to a device or a link. */
+    private void requireReplaceable(Path file) {
+        var isOther =
+                Files.exists(file, LinkOption.NOFOLLOW_LINKS) && !Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS);
+        if (isOther || !Files.isDirectory(file.toAbsolutePath().resolveSibling("."))) {
+            throw new ParameterException(
+                    spec.commandLine(), "FILE=" + file + ", allowed: a plain file in a directory that exists, or -");
+        }
+    }
+
+    private byte[] read(Path file) {
+        try (var in = file.toString().equals(PipedBody.NAME) ? input : Files.newInputStream(file)) {
+            var bytes = in.readNBytes(FILE_BYTES_MAX + 1);
+            if (bytes.length > FILE_BYTES_MAX) {
+                throw new ConfigurationException(file + " is too long; allowed: " + FILE_BYTES_MAX + " bytes");
+            }
+            return bytes;
+        } catch (IOException e) {
+            throw new ConfigurationException("nothing was imported: " + FileFailure.text(e), e);
+        }
+    }
+
+    private Home homeOfUsers() {
+        return commands.home()
+                .orElseThrow(
+                        () -> new ParameterException(
+                                spec.commandLine(),
+                                "users are reached through the home of a node: give --home instead of --endpoint, or --no-users"));
+    }
+}

@@ -1,0 +1,174 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.definitions;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.quorummq.cluster.Json;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One queue, topic, subscription or user. Refuses with {@link IllegalArgumentException} members that it cannot have.
+ *
+ * @param line where it begins in its file; 0 if it is a node's
+ */
+record Definition(Section section, int line, Map<String, Object> members) {
+    /** Says that there is no such limit, policy, queue or key. */
+    static final String NONE = "none";
+
+    private static final Set<String> LISTS = Set.of("filterTag", "bindingKey", "roles");
+    private static final Set<String> FLAGS = Set.of("nonDestructive", "exclusive", "trace", "ordered", "signed");
+
+    Definition {
+        var allowed = section.members();
+        var checked = new LinkedHashMap<String, Object>();
+        members.forEach((name, value) -> {
+            if (!allowed.contains(name)) {
+                throw new IllegalArgumentException("a " + section.noun() + " has no member '" + name + "'; allowed: "
+                        + String.join(", ", allowed));
+            }
+            checked.put(name, checked(name, value));
+        });
+        for (var key : section.keys()) {
+            if (!(checked.get(key) instanceof String)) {
+                throw new IllegalArgumentException("a " + section.noun() + " needs a text as its " + key);
+            }
+        }
+        members = Collections.unmodifiableMap(checked);
+    }
+
+    /** Of those members of a node's answer that define something. */
+    static Definition of(Section section, Map<String, ?> answer) {
+        var members = new LinkedHashMap<String, Object>();
+        for (var name : section.members()) {
+            var value = answer.get(name);
+            if (value != null && !"".equals(value)) {
+                members.put(name, value);
+            }
+        }
+        return new Definition(section, 0, members);
+    }
+
+    private static Object checked(String name, @Nullable Object value) {
+        if (value == null || "".equals(value)) {
+            throw new IllegalArgumentException(name + " has no value: give one, or leave the member out");
+        }
+        if (FLAGS.contains(name)) {
+            return switch (value.toString()) {
+                case "1", "true" -> true;
+                case "0", "false" -> false;
+                default -> throw new IllegalArgumentException(name + "=" + value + ", allowed: true or false");
+            };
+        }
+        if (LISTS.contains(name)) {
+            if (value instanceof List<?> items
+                    && items.stream().allMatch(item -> item instanceof String text && !text.isEmpty())) {
+                return value;
+            }
+            throw new IllegalArgumentException(name + "=" + value + ", allowed: a list of texts");
+        }
+        if (value instanceof String
+                || value instanceof Long
+                || value instanceof Integer
+                || (name.equals(Section.POLICY) && value instanceof Map)) {
+            return value;
+        }
+        // without the value, which may be a key
+        throw new IllegalArgumentException(name + " is neither a text nor a whole number");
+    }
+
+    /** Tells it from the others of its section. */
+    String name() {
+        return section.keys().stream().map(this::text).collect(Collectors.joining("/"));
+    }
+
+    boolean has(String member) {
+        return members.containsKey(member);
+    }
+
+    boolean is(String flag) {
+        return text(flag).equals("1");
+    }
+
+    /** As the HTTP API takes it; empty where there is none. */
+    String text(String member) {
+        var value = members.getOrDefault(member, "");
+        if (value instanceof Map<?, ?> object) {
+            var sorted = new TreeMap<String, Object>();
+            object.forEach((name, item) -> sorted.put(name.toString(), item));
+            return new String(Json.bytes(sorted), UTF_8);
+        }
+        if (value instanceof Boolean flag) {
+            return flag ? "1" : "0";
+        }
+        return value.toString();
+    }
+
+    List<String> texts(String list) {
+        return members.get(list) instanceof List<?> items
+                ? items.stream().map(String::valueOf).toList()
+                : List.of();
+    }
+
+    /** With those of these members that it does not have itself. */
+    Definition over(Map<String, ?> others) {
+        var all = new HashMap<String, Object>(others);
+        all.putAll(members);
+        return of(section, all);
+    }
+
+    /** Those of its members in which the other differs. */
+    List<String> differences(Definition other) {
+        return members.keySet().stream()
+                .filter(member -> !text(member).equals(other.text(member)))
+                .toList();
+    }
+
+    /** Refuses to differ from what is there in a member that cannot change. */
+    void requireSame(String member, Definition present) {
+        if (has(member) && !text(member).equals(present.text(member))) {
+            throw new IllegalArgumentException(member + "=" + members.get(member) + ", but it exists with "
+                    + present.members.getOrDefault(member, NONE) + ", which cannot be changed");
+        }
+    }
+
+    Map<String, String> parameters() {
+        return parameters(members.keySet());
+    }
+
+    /** Its name and these members, as those of a request. */
+    Map<String, String> parameters(Collection<String> names) {
+        var parameters = new HashMap<String, String>();
+        section.keys().forEach(key -> parameters.put(key, text(key)));
+        for (var name : names) {
+            var number = 0;
+            for (var item : texts(name)) {
+                parameters.put(name + "." + ++number, item);
+            }
+            if (has(name) && !LISTS.contains(name)) {
+                parameters.put(name, text(name));
+            }
+        }
+        return parameters;
+    }
+
+    /** These members for a person, without keys. */
+    String show(List<String> names) {
+        return names.stream()
+                .map(name -> name.equals("signatureKey") ? name : name + "=" + text(name))
+                .collect(Collectors.joining(" "));
+    }
+
+    @Override
+    public String toString() {
+        return section.noun() + " " + name();
+    }
+}

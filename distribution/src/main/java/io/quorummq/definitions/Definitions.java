@@ -1,0 +1,56 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.definitions;
+
+import java.util.Collection;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** What a cluster or a file defines. */
+public final class Definitions {
+    private final Map<Section, Map<String, Definition>> sections = new EnumMap<>(Section.class);
+
+    Definitions() {}
+
+    public boolean hasUsers() {
+        return !all(Section.USERS).isEmpty();
+    }
+
+    /** The subscriptions that sign what they post: a node tells nobody their keys. */
+    public List<String> signedSubscriptions() {
+        return all(Section.SUBSCRIPTIONS).stream()
+                .filter(one -> one.is("signed"))
+                .map(Definition::name)
+                .toList();
+    }
+
+    /** Gives the one of the same name that it takes the place of. */
+    Optional<Definition> put(Definition definition) {
+        return Optional.ofNullable(sections.computeIfAbsent(definition.section(), section -> new LinkedHashMap<>())
+                .put(definition.name(), definition));
+    }
+
+    Collection<Definition> all(Section section) {
+        return sections.getOrDefault(section, Map.of()).values();
+    }
+
+    Optional<Definition> find(Section section, String name) {
+        return Optional.ofNullable(sections.getOrDefault(section, Map.of()).get(name));
+    }
+
+    /** What there is when these were imported over the others. */
+    Definitions over(Definitions others) {
+        var both = new Definitions();
+        for (var section : Section.values()) {
+            others.all(section).forEach(both::put);
+            for (var one : all(section)) {
+                both.put(others.find(section, one.name())
+                        .map(other -> one.over(other.members()))
+                        .orElse(one));
+            }
+        }
+        return both;
+    }
+}

@@ -1,0 +1,130 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.definitions;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParseException;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.core.json.JsonReadFeature;
+import com.fasterxml.jackson.core.json.JsonWriteFeature;
+import com.fasterxml.jackson.core.util.DefaultIndenter;
+import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
+import com.fasterxml.jackson.core.util.Separators;
+import io.quorummq.cluster.Json;
+import io.quorummq.core.ConfigurationException;
+import io.quorummq.core.file.TextFile;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.nio.charset.CharacterCodingException;
+import java.util.LinkedHashMap;
+import java.util.stream.Stream;
+
+/** Definitions as JSON. The same definitions are the same bytes, so that a file can be kept under version control. */
+public final class DefinitionsFile {
+    private static final String FORMAT_MEMBER = "format";
+    private static final int FORMAT = 1;
+    private static final JsonFactory JSON = JsonFactory.builder()
+            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+            .enable(JsonReadFeature.ALLOW_JAVA_COMMENTS, JsonReadFeature.ALLOW_TRAILING_COMMA)
+            .enable(JsonWriteFeature.ESCAPE_NON_ASCII)
+            .build();
+
+    private final Definitions definitions = new Definitions();
+    private final Faults faults = new Faults();
+
+    private DefinitionsFile() {}
+
+    /** In ASCII, which no locale alters. */
+    public static String text(Definitions definitions) throws IOException {
+        var members = new LinkedHashMap<String, Object>();
+        members.put(FORMAT_MEMBER, FORMAT);
+        for (var section : Section.values()) {
+            members.put(
+                    section.plural(),
+                    definitions.all(section).stream().map(Definition::members).toList());
+        }
+        var text = new StringWriter();
+        try (var json = JSON.createGenerator(text)) {
+            var separators = Separators.createDefaultInstance()
+                    .withObjectFieldValueSpacing(Separators.Spacing.AFTER)
+                    .withArrayEmptySeparator("");
+            json.setPrettyPrinter(
+                    new DefaultPrettyPrinter(separators).withArrayIndenter(DefaultIndenter.SYSTEM_LINEFEED_INSTANCE));
+            Json.write(json, members);
+        }
+        return text + "\n";
+    }
+
+    /** Refuses with a {@link ConfigurationException} that names each fault with its line. */
+    public static Definitions parse(byte[] bytes) throws IOException {
+        var file = new DefinitionsFile();
+        try (var json = JSON.createParser(TextFile.decode(bytes))) {
+            file.read(json);
+        } catch (CharacterCodingException e) {
+            throw new ConfigurationException("nothing was imported: " + e.getMessage(), e);
+        } catch (JsonProcessingException e) {
+            // a word without quotes may be a key
+            var why = e.getOriginalMessage()
+                    .replaceFirst("^Unrecognized token .*", "a word without quotes")
+                    .replaceFirst(" \\([^(]*\\[Source: .*", "");
+            file.faults.add(e.getLocation() == null ? 1 : e.getLocation().getLineNr(), why);
+        }
+        file.faults.requireNone();
+        return file.definitions;
+    }
+
+    private void read(JsonParser json) throws IOException {
+        require(
+                json.nextToken() == JsonToken.START_OBJECT,
+                json,
+                "not a JSON object, as 'quorummq definitions export' writes one");
+        var hasFormat = false;
+        for (var name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
+            json.nextToken();
+            if (name.equals(FORMAT_MEMBER)) {
+                require(
+                        json.getText().equals(Integer.toString(FORMAT)),
+                        json,
+                        "format=" + json.getText() + ", this version reads: " + FORMAT);
+                hasFormat = true;
+            } else {
+                readSection(name, json);
+            }
+        }
+        require(hasFormat, json, "\"format\": " + FORMAT + " is missing");
+        require(json.nextToken() == null, json, "something follows the JSON object");
+    }
+
+    private void readSection(String name, JsonParser json) throws IOException {
+        var section = Stream.of(Section.values())
+                .filter(one -> one.plural().equals(name))
+                .findFirst();
+        if (section.isEmpty()) {
+            faults.add(
+                    json.currentTokenLocation().getLineNr(),
+                    "no member '" + name + "'; allowed: format, queues, topics, subscriptions, users");
+            json.skipChildren();
+            return;
+        }
+        require(json.currentToken() == JsonToken.START_ARRAY, json, name + " is not a list");
+        while (json.nextToken() != JsonToken.END_ARRAY) {
+            require(json.currentToken() == JsonToken.START_OBJECT, json, "one of the " + name + " is not an object");
+            var line = json.currentTokenLocation().getLineNr();
+            try {
+                definitions
+                        .put(new Definition(section.get(), line, Json.object(json)))
+                        .ifPresent(first -> faults.add(line, first + " is in line " + first.line() + " already"));
+            } catch (IllegalArgumentException e) {
+                faults.add(line, e.getMessage());
+            }
+        }
+    }
+
+    private static void require(boolean isSo, JsonParser json, String otherwise) throws JsonParseException {
+        if (!isSo) {
+            throw new JsonParseException(json, otherwise);
+        }
+    }
+}

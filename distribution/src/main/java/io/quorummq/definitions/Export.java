@@ -1,0 +1,97 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.definitions;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.quorummq.cluster.Json;
+import io.quorummq.cmqclient.CmqClient;
+import io.quorummq.cmqclient.Listing;
+import io.quorummq.cmqclient.Row;
+import io.quorummq.core.credential.Credential;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Asks a running cluster for its definitions, as far as the caller may see them. */
+public final class Export {
+    private final CmqClient client;
+    private final Definitions definitions = new Definitions();
+
+    private Export(CmqClient client) {
+        this.client = client;
+    }
+
+    /** With these users, and their keys if so asked. */
+    public static Definitions of(CmqClient client, List<Credential> users, boolean hasSecrets) {
+        var export = new Export(client);
+        export.addQueues();
+        Listing.TOPICS.all(client, Map.of()).forEach(export::addTopic);
+        users.stream()
+                .sorted(Comparator.comparing(Credential::secretId))
+                .forEach(user -> export.addUser(user, hasSecrets));
+        return export.definitions;
+    }
+
+    private void addQueues() {
+        var queues = Listing.QUEUES.all(client, Map.of());
+        var namesById = new HashMap<Object, Object>();
+        queues.forEach(queue -> namesById.put(queue.text("queueId"), queue.text("queueName")));
+        for (var queue : queues) {
+            if (queue.is("durable") && !queue.text("kind").equals("temporary")) {
+                var members = new HashMap<>(queue.members());
+                QueueImport.defaults(queue.text("queueName")).forEach(members::remove);
+                if (queue.is("governed")) {
+                    members.putAll(attributes(queue.text("queueName"), namesById));
+                }
+                definitions.put(Definition.of(Section.QUEUES, members));
+            }
+        }
+    }
+
+    private Map<String, Object> attributes(String queue, Map<Object, Object> namesById) {
+        var described = client.queueAttributes(queue).join();
+        var members = new HashMap<>(described.members());
+        members.replaceAll((name, value) -> described.isUnlimited(name) ? Definition.NONE : value);
+        if (members.putIfAbsent(Section.POLICY, Definition.NONE) instanceof String text) {
+            // CMQ names the dead-letter queue by its id, which is another in each cluster
+            var policy = Json.parse(text.getBytes(UTF_8));
+            policy.computeIfPresent(QueueImport.DEAD_LETTER_QUEUE, (name, id) -> namesById.getOrDefault(id, id));
+            members.put(Section.POLICY, policy);
+        }
+        return members;
+    }
+
+    private void addTopic(Row topic) {
+        var name = topic.text("topicName");
+        var named = Map.of("topicName", name);
+        if (topic.text("topicId").isEmpty()) {
+            definitions.put(Definition.of(Section.TOPICS, named));
+            return;
+        }
+        definitions.put(Definition.of(
+                Section.TOPICS, client.answer("GetTopicAttributes", named).members()));
+        for (var listed : Listing.SUBSCRIPTIONS.all(client, named)) {
+            var members = new HashMap<>(client.answer(
+                            "GetSubscriptionAttributes",
+                            Map.of("topicName", name, "subscriptionName", listed.text("subscriptionName")))
+                    .members());
+            if ("http".equals(members.get("protocol"))) {
+                members.putIfAbsent("deadLetterQueueName", Definition.NONE);
+            }
+            definitions.put(Definition.of(Section.SUBSCRIPTIONS, members));
+        }
+    }
+
+    private void addUser(Credential user, boolean hasSecrets) {
+        var members = new HashMap<String, @Nullable Object>();
+        members.put("secretId", user.secretId());
+        members.put("roles", UserImport.rolesOf(user));
+        if (hasSecrets) {
+            members.put("secretKey", user.secretKey());
+            members.put("olderKey", user.olderKey());
+        }
+        definitions.put(Definition.of(Section.USERS, members));
+    }
+}

@@ -1,0 +1,56 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.definitions;
+
+import io.quorummq.core.queue.Attribute;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The lists of a file of definitions, and the members of their entries: named as the parameters of the HTTP API. */
+enum Section {
+    QUEUES("queue", "queueName", "kind address filter lastValueKey nonDestructive exclusive maxConsumers"),
+    TOPICS("topic", "topicName", "filterType maxMsgSize trace"),
+    SUBSCRIPTIONS(
+            "subscription",
+            "topicName subscriptionName",
+            "protocol endpoint filterTag bindingKey notifyStrategy notifyContentFormat deadLetterQueueName"
+                    + " ordered signed signatureKey"),
+    USERS("user", "secretId", "roles secretKey olderKey");
+
+    static final String POLICY = "deadLetterPolicy";
+
+    /** What a queue has of CMQ. */
+    static final List<String> ATTRIBUTES = Stream.concat(
+                    Stream.of(Attribute.values()).map(Attribute::parameter), Stream.of(POLICY))
+            .toList();
+
+    private final String noun;
+    private final String keys;
+    private final String others;
+
+    Section(String noun, String keys, String others) {
+        this.noun = noun;
+        this.keys = keys;
+        this.others = others;
+    }
+
+    String noun() {
+        return noun;
+    }
+
+    /** Its name in the file. */
+    String plural() {
+        return noun + "s";
+    }
+
+    /** The members that name an entry. */
+    List<String> keys() {
+        return List.of(keys.split(" "));
+    }
+
+    List<String> members() {
+        return Stream.concat(
+                        Stream.of((keys + " " + others).split(" ")),
+                        this == QUEUES ? ATTRIBUTES.stream() : Stream.empty())
+                .toList();
+    }
+}

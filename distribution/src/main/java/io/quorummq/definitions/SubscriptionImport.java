@@ -1,0 +1,88 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.definitions;
+
+import io.quorummq.core.message.QueueName;
+import io.quorummq.core.topic.SubscriptionFilter;
+import io.quorummq.core.topic.Target;
+import io.quorummq.definitions.Import.Turn;
+import io.quorummq.rest.action.Params;
+import io.quorummq.rest.action.subscription.FilterParams;
+import io.quorummq.rest.action.subscription.TargetParams;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** What has to happen to a subscription of the file. */
+record SubscriptionImport(Import plan) {
+    private static final String SIGNED = "signed";
+    private static final String KEY = "signatureKey";
+    private static final String TAGS = "filterTag";
+
+    void decide(Definition subscription) {
+        var present = plan.present(subscription);
+        present.ifPresent(found -> subscription.requireSame("protocol", found));
+        check(plan.after(Section.SUBSCRIPTIONS, subscription.name()));
+        if (subscription.is(SIGNED)
+                && !subscription.has(KEY)
+                && present.filter(found -> found.is(SIGNED)).isEmpty()) {
+            throw new IllegalArgumentException(
+                    "no export has the key that it signs with: add its \"signatureKey\", or say \"signed\": false");
+        }
+        if (present.isEmpty()) {
+            plan.call(Turn.SUBSCRIPTIONS, "create " + subscription, "Subscribe", subscription.parameters());
+        } else {
+            change(subscription, present.get());
+        }
+    }
+
+    private void change(Definition subscription, Definition present) {
+        var changed = new ArrayList<>(subscription.differences(present));
+        if (subscription.texts(TAGS).isEmpty() && changed.remove(TAGS)) {
+            plan.call(
+                    Turn.SUBSCRIPTIONS,
+                    "set " + subscription + " filterTag=[]",
+                    "ClearSubscriptionFilterTags",
+                    subscription.parameters(List.of()));
+        }
+        if (!changed.isEmpty()) {
+            var parameters = subscription.parameters(changed);
+            if (changed.contains(SIGNED)) {
+                parameters.putIfAbsent(KEY, Definition.NONE);
+            }
+            plan.call(
+                    Turn.SUBSCRIPTIONS,
+                    "set " + subscription + " " + subscription.show(changed),
+                    "SetSubscriptionAttributes",
+                    parameters);
+        }
+    }
+
+    private void check(Definition subscription) {
+        var params = new Params(subscription.parameters());
+        params.subscriptionName();
+        var name = subscription.name();
+        if (plan.after(Section.SUBSCRIPTIONS).stream()
+                        .filter(other -> other.text("topicName").equals(subscription.text("topicName"))
+                                && other.name().equalsIgnoreCase(name))
+                        .count()
+                > 1) {
+            throw new IllegalArgumentException("another one differs from it in letter case alone");
+        }
+        var needsKeys = TopicImport.hasRoutingKeys(
+                plan.after(Section.TOPICS, params.topicName().value()));
+        var hasKeys = FilterParams.filter(params)
+                .filter(SubscriptionFilter.ByRoutingKey.class::isInstance)
+                .isPresent();
+        if (needsKeys != hasKeys) {
+            throw new IllegalArgumentException(
+                    needsKeys
+                            ? "it needs a bindingKey, since its topic has filterType 2"
+                            : "a bindingKey needs a topic of filterType 2");
+        }
+        var target = TargetParams.target(params);
+        var queue = target instanceof Target.OfHttp http
+                ? http.deadLetterQueue().map(QueueName::value)
+                : Optional.of(target.endpoint());
+        queue.ifPresent(named -> QueueImport.requireOfCmq(plan.after(Section.QUEUES, named)));
+    }
+}

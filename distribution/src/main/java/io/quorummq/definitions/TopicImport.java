@@ -1,0 +1,57 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.definitions;
+
+import io.quorummq.core.Limits;
+import io.quorummq.core.topic.FilterType;
+import io.quorummq.core.topic.TopicName;
+import io.quorummq.definitions.Import.Turn;
+import io.quorummq.rest.action.Params;
+import java.util.List;
+import java.util.Map;
+
+/** What has to happen to a topic of the file. */
+record TopicImport(Import plan) {
+    private static final String FILTER_TYPE = "filterType";
+
+    /** Those of a topic that JMS made. */
+    private static final Map<String, Object> DEFAULTS =
+            Map.of(FILTER_TYPE, FilterType.TAGS.number(), "maxMsgSize", Limits.DEFAULT.messageBytes(), "trace", false);
+
+    static boolean hasRoutingKeys(Definition topic) {
+        return topic.text(FILTER_TYPE).equals(Integer.toString(FilterType.ROUTING_KEY.number()));
+    }
+
+    void decide(Definition topic) {
+        check(topic);
+        var present = plan.present(topic);
+        if (present.isEmpty() && hasRoutingKeys(topic)) {
+            plan.call(Turn.TOPICS_OF_CMQ, "create " + topic, "CreateTopic", topic.parameters());
+            return;
+        }
+        var named = topic.parameters(List.of());
+        if (present.isEmpty()) {
+            plan.call(Turn.TOPICS, "create " + topic, "DeclareTopic", named);
+        }
+        var before =
+                present.orElseGet(() -> Definition.of(Section.TOPICS, named)).over(DEFAULTS);
+        topic.requireSame(FILTER_TYPE, before);
+        var changed = topic.differences(before);
+        if (!changed.isEmpty()) {
+            plan.call(
+                    Turn.ATTRIBUTES,
+                    "set " + topic + " " + topic.show(changed),
+                    "SetTopicAttributes",
+                    topic.parameters(changed));
+        }
+    }
+
+    private static void check(Definition topic) {
+        QueueImport.checkName(topic.name());
+        if (DEFAULTS.keySet().stream().anyMatch(topic::has) && !TopicName.isValid(topic.name())) {
+            throw new IllegalArgumentException("only a topic with a name that CMQ allows has attributes");
+        }
+        var params = new Params(topic.parameters());
+        params.within(FILTER_TYPE, FilterType.TAGS.number(), FilterType.ROUTING_KEY.number());
+        params.within("maxMsgSize", Limits.MESSAGE_BYTES_MIN, Limits.DEFAULT.messageBytes());
+    }
+}

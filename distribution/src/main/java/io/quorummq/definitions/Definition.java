@@ -35,7 +35,7 @@ record Definition(Section section, int line, Map<String, Object> members) {
                 throw new IllegalArgumentException("a " + section.noun() + " has no member '" + name + "'; allowed: "
                         + String.join(", ", allowed));
             }
-            checked.put(name, checked(name, value));
+            checked.put(name, checked(name, whole(value)));
         });
         for (var key : section.keys()) {
             if (!(checked.get(key) instanceof String)) {
@@ -55,6 +55,16 @@ record Definition(Section section, int line, Map<String, Object> members) {
             }
         }
         return new Definition(section, 0, members);
+    }
+
+    /** Some programs write every number with a point. */
+    private static @Nullable Object whole(@Nullable Object value) {
+        if (value instanceof Map<?, ?> object) {
+            var members = new LinkedHashMap<Object, @Nullable Object>(object);
+            members.replaceAll((name, item) -> whole(item));
+            return members;
+        }
+        return value instanceof Double number && number == Math.rint(number) ? (Object) number.longValue() : value;
     }
 
     private static Object checked(String name, @Nullable Object value) {

@@ -67,7 +67,7 @@ public final class DefinitionsFile {
         } catch (JsonProcessingException e) {
             // a word without quotes may be a key
             var why = e.getOriginalMessage()
-                    .replaceFirst("^Unrecognized token .*", "a word without quotes")
+                    .replaceFirst("^(Unrecognized|Non-standard) token .*", "a word without quotes")
                     .replaceFirst(" \\([^(]*\\[Source: .*", "");
             file.faults.add(e.getLocation() == null ? 1 : e.getLocation().getLineNr(), why);
         }
@@ -85,7 +85,7 @@ public final class DefinitionsFile {
             json.nextToken();
             if (name.equals(FORMAT_MEMBER)) {
                 require(
-                        json.getText().equals(Integer.toString(FORMAT)),
+                        json.getText().matches(FORMAT + "(\\.0)?"),
                         json,
                         "format=" + json.getText() + ", this version reads: " + FORMAT);
                 hasFormat = true;

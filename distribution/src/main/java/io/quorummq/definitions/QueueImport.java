@@ -5,6 +5,7 @@ import io.quorummq.cmqclient.CmqClient;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.Limits;
 import io.quorummq.core.artemis.management.MessageSelector;
+import io.quorummq.core.artemis.part.InternalQueues;
 import io.quorummq.core.message.QueueName;
 import io.quorummq.core.queue.Attribute;
 import io.quorummq.core.queue.QueueAttributes;
@@ -14,6 +15,7 @@ import io.quorummq.rest.action.queue.AttributeParams;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import org.apache.activemq.artemis.api.core.SimpleString;
 
 /** What has to happen to a queue of the file. A new one is declared as JMS would, so it has no limits but those that are named. */
 record QueueImport(Import plan, CmqClient client, boolean mayCostMessages) {
@@ -27,8 +29,11 @@ record QueueImport(Import plan, CmqClient client, boolean mayCostMessages) {
     }
 
     static void checkName(String name) {
-        if (name.length() > NAME_LENGTH_MAX || name.contains("::")) {
-            throw new IllegalArgumentException("allowed: names of up to " + NAME_LENGTH_MAX + " characters without ::");
+        if (name.length() > NAME_LENGTH_MAX
+                || name.contains("::")
+                || InternalQueues.of(SimpleString.of(name)).isPresent()) {
+            throw new IllegalArgumentException("allowed: names of up to " + NAME_LENGTH_MAX
+                    + " characters without ::, and none of the broker's own");
         }
     }
 

@@ -16,6 +16,7 @@ import io.quorummq.replication.peer.PeerService;
 import io.quorummq.replication.peer.PeerServices;
 import java.io.IOException;
 import java.net.HttpURLConnection;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -73,13 +74,13 @@ public final class Rehearsal {
 
     private static NodeAddress freeAddress() throws IOException {
         try (var socket = new ServerSocket()) {
-            socket.bind(new InetSocketAddress(HOST, 0));
+            socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
             return new NodeAddress(HOST, socket.getLocalPort());
         }
     }
 
     private static HttpServer answering() throws IOException {
-        var http = HttpServer.create(new InetSocketAddress(HOST, 0), 0);
+        var http = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         var answer = ANSWER.getBytes(UTF_8);
         http.createContext("/", exchange -> {
             try (exchange) {

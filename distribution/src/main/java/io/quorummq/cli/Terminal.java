@@ -14,6 +14,7 @@ record Terminal(boolean isPresent, Pause pause) {
     static final String CLEAR_SCREEN = "\033[H\033[2J";
     static final String CLEAR_LINE = "\r\033[K";
 
+    @SuppressWarnings("SystemConsoleNull") // the launcher names the console that is null without a terminal
     static Terminal ofThisProcess() {
         return new Terminal(System.console() != null, Pause.real());
     }

@@ -46,10 +46,14 @@ class CmqCommandsTest {
     private Path directory = Path.of("");
 
     @Test
-    void queueListPrintsEveryPage() {
-        try (var server = new CmqServerDouble(call -> OK + ",\"totalCount\":51,\"queueList\":["
-                + ("0".equals(call.get("offset")) ? fifty() : "{\"queueId\":\"queue-z\",\"queueName\":\"last\"}")
-                + "]}")) {
+    void queueListPrintsEveryPageOfAnOlderNode() {
+        try (var server = new CmqServerDouble(call -> !"ListQueue".equals(call.get("Action"))
+                ? "{\"code\":4000,\"message\":\"(10430)no such action\"}"
+                : OK + ",\"totalCount\":51,\"queueList\":["
+                        + ("0".equals(call.get("offset"))
+                                ? fifty()
+                                : "{\"queueId\":\"queue-z\",\"queueName\":\"last\"}")
+                        + "]}")) {
             int code = run(server, ENVIRONMENT, "", "queue", "list", "o");
 
             assertThat(code).isZero();

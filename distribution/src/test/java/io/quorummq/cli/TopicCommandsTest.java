@@ -47,7 +47,7 @@ final class TopicCommandsTest {
         topic set news maxMsgSize=2048               | Action=SetTopicAttributes maxMsgSize=2048 topicName=news
         topic delete news                            | Action=DeleteTopic topicName=news
         topic show news                              | Action=GetTopicAttributes topicName=news
-        topic list new                               | Action=ListTopic limit=50 offset=0 searchWord=new
+        topic list new                               | Action=DescribeTopics limit=1000 offset=0 searchWord=new
         subscription create news s orders filterTag=a filterTag=b | Action=Subscribe endpoint=orders filterTag.1=a filterTag.2=b protocol=queue subscriptionName=s topicName=news
         subscription create news s https://host/a notifyStrategy=x | Action=Subscribe endpoint=https://host/a notifyStrategy=x protocol=http subscriptionName=s topicName=news
         subscription set news s endpoint=other ordered=1 | Action=SetSubscriptionAttributes endpoint=other ordered=1 subscriptionName=s topicName=news
@@ -103,7 +103,7 @@ final class TopicCommandsTest {
 
     private static String answer(Map<String, String> call) {
         var members = switch (call.getOrDefault("Action", "")) {
-            case "ListTopic" -> ",'topicList':[{'topicId':'topic-1','topicName':'news'}]";
+            case "DescribeTopics" -> ",'topicList':[{'topicId':'topic-1','topicName':'news'}]";
             case "ListSubscriptionByTopic" ->
                 ",'subscriptionList':[{'subscriptionName':'hook','endpoint':'http://host/'}]";
             case "GetSubscriptionAttributes" -> ",'filterTag':['a','b'],'filterTags':['a','b'],'createTime':7";

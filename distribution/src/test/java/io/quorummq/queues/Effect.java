@@ -43,6 +43,18 @@ enum Effect {
             return state.isFree() ? List.of() : before;
         }
     },
+    /** To the queue for dead letters. */
+    MOVED {
+        @Override
+        List<String> left(MessageState state, List<String> before) {
+            return ALL_TAKEN.left(state, before);
+        }
+
+        @Override
+        List<String> dead(MessageState state, List<String> before) {
+            return state.isFree() ? before : List.of();
+        }
+    },
     /** Half a day is the longest age that a policy allows. */
     OLD_ONES_DEAD {
         @Override

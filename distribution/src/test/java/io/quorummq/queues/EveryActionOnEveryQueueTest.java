@@ -64,6 +64,7 @@ final class EveryActionOnEveryQueueTest {
     void everyCmqActionIsInTheTable() {
         var actions = new Actions(List.of());
 
-        assertThat(actions.names()).allSatisfy(name -> assertThat(STEPS).anyMatch(step -> step.startsWith(name + " ")));
+        assertThat(actions.names())
+                .allSatisfy(name -> assertThat(STEPS).anyMatch(step -> (step + " ").startsWith(name + " ")));
     }
 }

@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorummq.cli.BackupCommand;
 import io.quorummq.cli.ClusterCommand;
 import io.quorummq.cli.CmqCommands;
+import io.quorummq.cli.ConnectionsCommand;
 import io.quorummq.cli.CredentialCommand;
+import io.quorummq.cli.DefinitionsCommand;
 import io.quorummq.cli.PublishCommand;
 import io.quorummq.cli.QueueCommand;
 import io.quorummq.cli.QuorumMq;
@@ -28,11 +30,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Semaphore;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 
 /** Somebody who types commands, and a program that calls the CMQ API; one thing at a time. */
 final class Operator {
+    /** A leader runs only so many moves at once. */
+    private static final Semaphore MOVES = new Semaphore(8);
+
     private final TestNode node;
     private final CmqClient cmq;
     private final SecureRandom random = new SecureRandom();
@@ -51,6 +57,8 @@ final class Operator {
                         new ReceiveCommand(commands()),
                         new TopicCommand(commands()),
                         new TraceCommand(commands()),
+                        new ConnectionsCommand(commands()),
+                        new DefinitionsCommand(commands(), new PeerConnector(), InputStream.nullInputStream(), random),
                         new SubscriptionCommand(commands()),
                         new PublishCommand(commands(), InputStream.nullInputStream()),
                         new CredentialCommand(new PeerConnector(), random),
@@ -66,6 +74,16 @@ final class Operator {
 
     /** Fails if a step ends in another way than it should. */
     void perform(Action action, String name) {
+        var permits = action.steps().stream().anyMatch(step -> step.words().matches("queue (move|purge) .*")) ? 1 : 0;
+        MOVES.acquireUninterruptibly(permits);
+        try {
+            performSteps(action, name);
+        } finally {
+            MOVES.release(permits);
+        }
+    }
+
+    private void performSteps(Action action, String name) {
         for (var step : action.steps()) {
             var words = List.of(step.on(name).split(" "));
             var said = step.isCmqAction() ? call(words) : type(words);

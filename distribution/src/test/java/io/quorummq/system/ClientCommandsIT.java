@@ -1,0 +1,73 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.system;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Commands that call a node get few jars from the launcher, and a class-data archive of their own. */
+final class ClientCommandsIT {
+    private static final String COMMANDS = """
+        queue create q
+        queue set q trace=1 msgRetentionSeconds=600 rewindSeconds=60
+        topic create t
+        subscription create t s q
+        publish t one
+        send q two
+        receive q --delete
+        trace q --from=-1m
+        queue rewind q --to=-1s --dry-run
+        queue move q DLQ
+        queue browse DLQ
+        connections
+        credential add other
+        cluster status
+        cluster verify
+        cluster transfer n1
+        definitions export all.json
+        definitions import all.json
+        """;
+
+    @Test
+    void theyHaveAllTheyNeedAndLoadNoMore(@TempDir Path directory) throws Exception {
+        var launcher = Launcher.assembled(directory);
+        var ports = Launcher.freePorts();
+        assertThat(launcher.run(Stream.concat(Stream.of("create", "quorummq-data", "--tls"), ports.stream())
+                                .toArray(String[]::new))
+                        .exitCode())
+                .isZero();
+        assertThat(launcher.run("queue", "list").err()).contains("no node runs");
+
+        try (var node = RunningNode.start(launcher, directory, ports)) {
+            for (var command : COMMANDS.lines().toList()) {
+                var outcome = launcher.run(command.split(" "));
+                assertThat(outcome.exitCode())
+                        .as("%s: %s %s", command, outcome, node.err())
+                        .isZero();
+            }
+
+            assertThat(launcher.with(Map.of("QUORUMMQ_JAVA_OPTS", "-Xlog:class+load"))
+                            .run("queue", "list")
+                            .out())
+                    .contains(
+                            "picocli.CommandLine source: shared objects file",
+                            "ListOptions source: shared objects file")
+                    .doesNotContain("TortureCommand source");
+
+            var intoHead = new ProcessBuilder(
+                    "sh",
+                    "-c",
+                    "\"$0\" queue list --home quorummq-data --watch --interval 1 --json | head -n 1",
+                    Launcher.assembledDirectory().resolve("bin/quorummq").toString());
+            assertThat(Launcher.run(intoHead.directory(directory.toFile()), directory, Duration.ofMinutes(1))
+                            .out())
+                    .as("a watch ends with its reader")
+                    .contains("DLQ");
+        }
+    }
+}

@@ -100,6 +100,18 @@ public final class CreateCommand implements Runnable {
         } else {
             tell(out, homes, options);
         }
+        if (homes.size() % 2 == 0) {
+            warnOfEven(homes.size());
+        }
+    }
+
+    private void warnOfEven(int count) {
+        spec.commandLine()
+                .getErr()
+                .println("warning: a cluster of " + count + " needs " + (count / 2 + 1)
+                        + " nodes to serve, so it survives "
+                        + (count == 2 ? "the loss of none" : "no more losses than one of " + (count - 1)) + "; make "
+                        + (count + 1));
     }
 
     private ClusterPlan plan() {

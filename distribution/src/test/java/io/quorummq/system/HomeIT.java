@@ -150,4 +150,12 @@ final class HomeIT {
     private static String permissions(Path file) throws IOException {
         return PosixFilePermissions.toString(Files.getPosixFilePermissions(file));
     }
+
+    @Test
+    void aClusterOfTwoIsMadeWithAWarning(@TempDir Path scratch) throws Exception {
+        var created = Launcher.assembled(scratch).run("create", "two", "--nodes", "2");
+
+        assertThat(created.exitCode()).isZero();
+        assertThat(created.err()).contains("warning", "the loss of none", "make 3");
+    }
 }

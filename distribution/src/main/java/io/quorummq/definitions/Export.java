@@ -35,29 +35,27 @@ public final class Export {
     }
 
     private void addQueues() {
-        var queues = Listing.QUEUES.all(client, Map.of());
-        var namesById = new HashMap<Object, Object>();
-        queues.forEach(queue -> namesById.put(queue.text("queueId"), queue.text("queueName")));
-        for (var queue : queues) {
+        for (var queue : Listing.QUEUES.all(client, Map.of())) {
             if (queue.is("durable") && !queue.text("kind").equals("temporary")) {
                 var members = new HashMap<>(queue.members());
                 QueueImport.defaults(queue.text("queueName")).forEach(members::remove);
                 if (queue.is("governed")) {
-                    members.putAll(attributes(queue.text("queueName"), namesById));
+                    members.putAll(attributes(queue.text("queueName")));
                 }
                 definitions.put(Definition.of(Section.QUEUES, members));
             }
         }
     }
 
-    private Map<String, Object> attributes(String queue, Map<Object, Object> namesById) {
+    private Map<String, Object> attributes(String queue) {
         var described = client.queueAttributes(queue).join();
         var members = new HashMap<>(described.members());
         members.replaceAll((name, value) -> described.isUnlimited(name) ? Definition.NONE : value);
         if (members.putIfAbsent(Section.POLICY, Definition.NONE) instanceof String text) {
             // CMQ names the dead-letter queue by its id, which is another in each cluster
             var policy = Json.parse(text.getBytes(UTF_8));
-            policy.computeIfPresent(QueueImport.DEAD_LETTER_QUEUE, (name, id) -> namesById.getOrDefault(id, id));
+            policy.computeIfPresent(
+                    QueueImport.DEAD_LETTER_QUEUE, (name, id) -> members.getOrDefault("deadLetterTarget", id));
             members.put(Section.POLICY, policy);
         }
         return members;

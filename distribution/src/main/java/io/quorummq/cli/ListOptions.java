@@ -88,7 +88,10 @@ final class ListOptions {
             if (isJson || isTable || terminal.isPresent() || report.names() == null) {
                 print(listed, listed.rows(), false);
             } else {
+                // a script that clears or deletes each name must not meet subscriptions, which it cannot tell from
+                // queues
                 printLines(listed.rows().stream()
+                        .filter(row -> List.of("", "queue").contains(row.text("kind")))
                         .map(row -> Terminal.printable(row.text(report.key())))
                         .toList());
             }

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -40,6 +41,10 @@ final class QueueWorkTest {
     void aTerminalGetsCountsAndAPipeNames() {
         fill("listed.a", 1);
         fill("listed.b", 3);
+        try (var cmq = node.cmq()) {
+            cmq.call("DeclareQueue", Map.of("queueName", "listed.reader", "kind", "subscription", "address", "news"))
+                    .join();
+        }
 
         assertThat(shell.out("queue list listed")).isEqualTo("listed.a\nlisted.b");
         assertThat(shell.out("queue list listed --sort messages --limit 1")).isEqualTo("listed.b");

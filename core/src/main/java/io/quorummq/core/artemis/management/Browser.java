@@ -44,8 +44,8 @@ final class Browser {
     }
 
     CompletableFuture<Browsed> visible() {
+        var end = nanoTime.getAsLong() + SEARCH_NANOS;
         return backlog.step(() -> {
-            var end = nanoTime.getAsLong() + SEARCH_NANOS;
             backlog.inMemory(all -> all.forEachRemaining(this::look));
             for (var pages = 0; !isFull() && !hasAllIds() && backlog.nextPage(mayHold); pages++) {
                 if (pages > 0 && nanoTime.getAsLong() - end > 0) {

@@ -38,6 +38,7 @@ import org.slf4j.LoggerFactory;
 final class RunningMember {
     private static final Logger LOG = LoggerFactory.getLogger(RunningMember.class);
     private static final Duration TICK = Duration.ofMillis(200);
+    private static final Duration LOOKUP_PERIOD = Duration.ofSeconds(2);
     private static final Duration CLOSE_TIME_MAX = Duration.ofSeconds(60);
 
     private final LocalNode node;
@@ -59,6 +60,7 @@ final class RunningMember {
     private final LogPurge purge;
     private final InstallationPart installation;
     private final ScheduledExecutorService ticks;
+    private final ScheduledExecutorService lookups;
     private final GroupEnd end = new GroupEnd();
     private GroupEnd.Verdict verdict = GroupEnd.Verdict.GOING_ON;
 
@@ -111,6 +113,7 @@ final class RunningMember {
         installation = new InstallationPart(
                 state, division, machine, checkpoints, purge, lasting.installer(), () -> ending.reopen(this));
         ticks = Executors.newSingleThreadScheduledExecutor(new DaemonThreads("raft-ticks-" + shard));
+        lookups = Executors.newSingleThreadScheduledExecutor(new DaemonThreads("raft-lookups-" + shard));
     }
 
     private Timekeeping timekeeping() {
@@ -148,6 +151,8 @@ final class RunningMember {
         lasting.snapshots().offer(installation);
         lasting.leaderWatch().watchFor(new FollowingNode(server, division, membership));
         Unattended.every(ticks, TICK, this::tick);
+        var moved = MovedMembers.of(server);
+        Unattended.every(lookups, LOOKUP_PERIOD, () -> moved.look(membership.members()));
     }
 
     void close() throws IOException {
@@ -155,6 +160,7 @@ final class RunningMember {
         lasting.leaderWatch().watchFor(null);
         machine.expectClose();
         ticks.shutdownNow();
+        lookups.shutdownNow();
         pauses.stop();
         leaderRole.close();
         lasting.clock().follow();

@@ -73,6 +73,11 @@ final class Banner {
     }
 
     private void printCredential(PrintWriter out, Credential credential, @Nullable Credential made) {
+        // the signed request is a secret too, for two hours
+        if ("false".equals(System.getProperty("quorummq.banner.secrets"))) {
+            out.println("  credential in " + home.credentials());
+            return;
+        }
         out.println("  secretId   " + credential.secretId());
         out.println("  secretKey  " + (credential.equals(made) ? credential.secretKey() : "in " + home.credentials()));
         if (credential.canSign()) {

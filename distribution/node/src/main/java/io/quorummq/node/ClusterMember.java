@@ -266,6 +266,7 @@ final class ClusterMember implements AutoCloseable {
         var replication = new ReplicationMeters(shard, System::nanoTime);
         replication.bindTo(metrics.registry());
         metrics.beforeScrape(replication::refresh);
+        disk.bindTo(metrics.registry());
         acceptors.bindTo(metrics.registry());
         certificateWatch.bindTo(metrics.registry());
     }

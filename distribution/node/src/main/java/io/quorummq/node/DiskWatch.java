@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.node;
 
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
 import io.quorummq.core.thread.DaemonThreads;
 import io.quorummq.core.thread.Unattended;
 import io.quorummq.replication.consensus.Halt;
@@ -46,6 +48,7 @@ final class DiskWatch implements DiskGuard.Actions, AutoCloseable {
     private final NodeAddress address;
     private final Halt process;
     private final LongSupplier freeBytes;
+    private final LongSupplier sizeBytes;
     private final long minFreeBytes;
     private final DiskGuard guard;
     private final ScheduledExecutorService timer =
@@ -62,6 +65,7 @@ final class DiskWatch implements DiskGuard.Actions, AutoCloseable {
         var reserve = minFreeBytes / RESERVE_SHARE;
         this.minFreeBytes = minFreeBytes;
         freeBytes = () -> data.toFile().getUsableSpace();
+        sizeBytes = () -> data.toFile().getTotalSpace();
         guard = new DiskGuard(
                 freeBytes,
                 new DiskGuard.Levels(minFreeBytes, minFreeBytes / 2, reserve),
@@ -72,6 +76,18 @@ final class DiskWatch implements DiskGuard.Actions, AutoCloseable {
     /** Once the shard takes part. */
     void start() {
         timer.execute(this::look);
+    }
+
+    void bindTo(MeterRegistry registry) {
+        Gauge.builder("quorummq.disk.free.bytes", freeBytes::getAsLong)
+                .description("room on the file system of data/")
+                .register(registry);
+        Gauge.builder("quorummq.disk.size.bytes", sizeBytes::getAsLong)
+                .description("size of the file system of data/")
+                .register(registry);
+        Gauge.builder("quorummq.disk.min.free.bytes", () -> minFreeBytes)
+                .description("min-disk-free: with less room senders are refused")
+                .register(registry);
     }
 
     /** To be asked by whoever would end the process for a failed write. */

@@ -7,6 +7,7 @@ import io.quorummq.cluster.ClusterStatus.ShardStatus;
 import io.quorummq.cluster.Levels;
 import io.quorummq.cluster.VerifyReport;
 import io.quorummq.cluster.VerifyReport.ReplicaReport;
+import io.quorummq.config.LastLeader;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,6 +25,7 @@ final class ClusterText {
     static void print(ClusterStatus status, PrintWriter out) {
         out.println("cluster " + status.cluster());
         out.println(level(status.levels()));
+        out.println("going back: " + wayBack(status));
         for (var shard : status.shards()) {
             out.println(heading(shard));
             var rows = new ArrayList<List<String>>();
@@ -39,6 +41,22 @@ final class ClusterText {
                 .map(node -> node + " (" + number(levels.nodes().getOrDefault(node, Levels.UNKNOWN)) + ")")
                 .toList();
         return "level " + levels.inForce() + (behind.isEmpty() ? "" : ", held back by " + String.join(", ", behind));
+    }
+
+    private static String wayBack(ClusterStatus status) {
+        var levels = status.levels();
+        var inForce = levels.inForce();
+        // a replica that hears no leader may have missed that the level rose
+        if (!status.isLed()) {
+            return "not known while nobody leads";
+        }
+        if (levels.possible() > inForce) {
+            return "too late, every node is upgraded and new formats are about to be written";
+        }
+        if (inForce == LastLeader.FIRST_LEVEL || !levels.heldBackBy().isEmpty()) {
+            return "still possible to a version of level " + inForce + ", until the last node is upgraded";
+        }
+        return "not possible to a version below level " + inForce + ", which cannot read what is written now";
     }
 
     static void print(VerifyReport report, PrintWriter out) {

@@ -43,6 +43,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Isolated("says where the installation is")
 final class ClusterCommandTest {
@@ -96,11 +98,34 @@ final class ClusterCommandTest {
                 .containsExactly(
                         "cluster c",
                         "level 1, held back by n2 (1)",
+                        "going back: still possible to a version of level 1, until the last node is upgraded",
                         "shard 0: leader n1, term 7",
                         "  NODE  ADDRESS  ROLE      APPLIED  FSYNCED  LAG ENTRIES  LAG BYTES  CLOCK   STATE",
                         "  n1    h:1      leader    5        6        0            ?          +0.0 s  ok",
                         "  n2    h:1      follower  5        6        1,234        ?          +0.0 s  ok",
                         "warning: look");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            n1 | 1 | 1 |  1 | still possible to a version of level 1
+            n1 | 2 | 3 |  2 | still possible to a version of level 2
+            n1 | 2 | 3 | -1 | still possible to a version of level 2
+            n1 | 2 | 3 |  3 | too late
+            n1 | 3 | 3 |  3 | not possible to a version below level 3
+            n1 | 3 | 3 |  1 | not possible to a version below level 3
+               | 1 | 3 | -1 | not known while nobody leads
+            """)
+    void statusSaysWhetherOneCanGoBack(String leader, int inForce, int ofFirst, int ofSecond, String words) {
+        var replicas = List.of(
+                new ReplicaStatus("n1", "u", "h:1", "leader", 5, 6, 0, 0, null, "ok", ofFirst),
+                new ReplicaStatus("n2", "v", "h:2", "follower", 5, 6, 0, 0, null, "ok", ofSecond));
+        var status = new ClusterStatus("c", List.of(new ShardStatus("0", leader, 7, replicas)), List.of(), inForce);
+        nodes.at(N1, request -> status.bytes());
+
+        run("cluster", "status");
+
+        assertThat(out.toString()).contains("going back: " + words);
     }
 
     @Test

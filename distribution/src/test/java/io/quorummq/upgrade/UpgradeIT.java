@@ -103,15 +103,20 @@ final class UpgradeIT {
         letLead(n1);
         install(n2, today);
         // until the last one is new, each may have its old version again
+        assertThat(status()).contains("held back by n3 (1)", "going back: still possible to a version of level 1");
+        install(n2, old);
         install(n1, old);
         letLead(n1);
+
         install(n1, today);
+        install(n2, today);
         letLead(n3);
         assertThat(levels().inForce()).isEqualTo(1);
 
         install(n3, today);
         await().atMost(PATIENCE)
                 .until(() -> levels().equals(new Levels(able, Map.of("n1", able, "n2", able, "n3", able))));
+        assertThat(status()).contains("going back: not possible to a version below level " + able);
 
         install(n3, old);
         assertThat(levels()).isEqualTo(new Levels(able, Map.of("n1", able, "n2", able, "n3", 1)));
@@ -172,6 +177,10 @@ final class UpgradeIT {
     private Levels levels() throws Exception {
         var outcome = cluster.command(n1, "cluster", "status", "--json");
         return ClusterStatus.parse(outcome.out().getBytes(UTF_8)).levels();
+    }
+
+    private String status() throws Exception {
+        return cluster.command(n1, "cluster", "status").out();
     }
 
     private interface Disturbance {

@@ -1,7 +1,24 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- What is in the product: the launcher, the jars, the templates of a home. -->
+<!-- What is in the product: the launcher, the jars, the templates of a home, the manual, and what installs and monitors it. -->
 <component xmlns="http://maven.apache.org/ASSEMBLY-COMPONENT/2.2.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/ASSEMBLY-COMPONENT/2.2.0 http://maven.apache.org/xsd/component-2.2.0.xsd">
   <fileSets>
+    <fileSet>
+      <directory>${project.basedir}/src/dist</directory>
+      <outputDirectory>.</outputDirectory>
+      <excludes>
+        <exclude>container/*</exclude>
+        <exclude>kubernetes/make-secrets</exclude>
+      </excludes>
+    </fileSet>
+    <fileSet>
+      <directory>${project.basedir}/src/dist</directory>
+      <outputDirectory>.</outputDirectory>
+      <includes>
+        <include>container/*</include>
+        <include>kubernetes/make-secrets</include>
+      </includes>
+      <fileMode>0755</fileMode>
+    </fileSet>
     <fileSet>
       <directory>${project.basedir}/../etc</directory>
       <outputDirectory>etc</outputDirectory>
@@ -11,7 +28,7 @@
       <outputDirectory>.</outputDirectory>
       <includes>
         <include>LICENSE</include>
-        <include>README.md</include>
+        <include>docs/**</include>
         <include>CHANGELOG.md</include>
       </includes>
     </fileSet>

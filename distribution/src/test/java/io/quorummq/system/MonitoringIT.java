@@ -1,0 +1,99 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.system;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.quorummq.torture.cluster.FreePorts;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The dashboard and the alert rules of the distribution, against what the leader of a real cluster exports. */
+final class MonitoringIT {
+    private static Exported exported;
+
+    /** Lag needs a follower, the end of a certificate TLS. */
+    @BeforeAll
+    static void scrapeALeader(@TempDir Path directory) throws Exception {
+        var launcher = Launcher.assembled(directory).with(Map.of("QUORUMMQ_RAFT_ELECTION_TIMEOUT_MILLIS", "1500"));
+        var offset = FreePorts.offset(2, new Random());
+        assertThat(launcher.run("create", "nodes", "--nodes=2", "--tls", "--port-offset=" + offset)
+                        .exitCode())
+                .isZero();
+        var second =
+                launcher.start(directory.resolve("out"), directory.resolve("err"), List.of("run", "--home=nodes/n2"));
+        try (var first = RunningNode.start(launcher, directory, List.of(), "--home=nodes/n1")) {
+            await().atMost(TestCluster.PATIENCE)
+                    .until(() -> launcher.run("cluster", "transfer", "n1", "--home=nodes/n1")
+                            .isDone());
+            await().atMost(TestCluster.PATIENCE)
+                    .until(() -> launcher.run("send", "DLQ", "hello", "--home=nodes/n1")
+                            .isDone());
+            try (var page = first.adminEndpoint().resolve("/metrics").toURL().openStream()) {
+                exported = new Exported(new String(page.readAllBytes(), UTF_8));
+            }
+        } finally {
+            second.destroyForcibly().waitFor();
+        }
+    }
+
+    @Test
+    void rulesUseOnlyWhatIsExported() throws IOException {
+        var rules =
+                read("prometheus-rules.yaml").list("groups").stream().flatMap(group -> group.list("rules").stream());
+
+        assertThat(rules)
+                .isNotEmpty()
+                .flatMap(rule -> exported.unknownIn(rule.text("expr"), rule.text("annotations")))
+                .isEmpty();
+    }
+
+    @Test
+    void panelsUseOnlyWhatIsExported() throws IOException {
+        var queries =
+                read("grafana-dashboard.json").list("panels").stream().flatMap(panel -> panel.list("targets").stream());
+
+        assertThat(queries)
+                .isNotEmpty()
+                .flatMap(query -> exported.unknownIn(query.text("expr"), query.text("legendFormat")))
+                .isEmpty();
+    }
+
+    @Test
+    void variablesOfTheDashboardUseOnlyWhatIsExported() throws IOException {
+        var queries = read("grafana-dashboard.json").list("templating.list").stream()
+                .filter(variable -> variable.text("type").equals("query"))
+                .map(variable ->
+                        variable.text("query").replaceAll("label_values\\((.*), (\\w+)\\)", "sum by ($2) ($1)"));
+
+        assertThat(queries)
+                .isNotEmpty()
+                .flatMap(query -> exported.unknownIn(query, ""))
+                .isEmpty();
+    }
+
+    @Test
+    void wrongNamesLabelsAndValuesAreFound() {
+        var query = "sum by (topic) (quorummq_queue_messages{state=\"ready\"}) / rate(quorummq_sent_total[5m])";
+
+        assertThat(exported.unknownIn(query, "{{ $labels.node }}"))
+                .containsExactly(
+                        "quorummq_queue_messages state=ready",
+                        "quorummq_queue_messages topic",
+                        "quorummq_queue_messages node",
+                        "quorummq_sent_total");
+    }
+
+    private static Yaml read(String name) throws IOException {
+        return Yaml.documents(Files.readString(Launcher.assembledDirectory().resolve("monitoring/" + name)))
+                .get(0);
+    }
+}

@@ -215,22 +215,6 @@
               <attach>false</attach>
             </configuration>
           </execution>
-          <execution>
-            <id>tarball</id>
-            <goals>
-              <goal>single</goal>
-            </goals>
-            <phase>package</phase>
-            <configuration>
-              <descriptors>
-                <descriptor>src/assembly/tarball.xml</descriptor>
-              </descriptors>
-              <finalName>quorummq-${project.version}</finalName>
-              <appendAssemblyId>false</appendAssemblyId>
-              <attach>false</attach>
-              <tarLongFileMode>posix</tarLongFileMode>
-            </configuration>
-          </execution>
         </executions>
       </plugin>
       <plugin>
@@ -239,6 +223,7 @@
         <configuration>
           <systemPropertyVariables>
             <quorummq.distribution>${project.build.directory}/quorummq</quorummq.distribution>
+            <quorummq.packages>${project.build.directory}/quorummq-${project.version}</quorummq.packages>
           </systemPropertyVariables>
         </configuration>
         <executions>
@@ -266,6 +251,120 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- The tarball and the Debian package, which the launcher of a source checkout does without. -->
+      <id>packages</id>
+      <activation>
+        <property>
+          <name>!packages.skip</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-assembly-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>tarball</id>
+                <goals>
+                  <goal>single</goal>
+                </goals>
+                <phase>package</phase>
+                <configuration>
+                  <descriptors>
+                    <descriptor>src/assembly/tarball.xml</descriptor>
+                  </descriptors>
+                  <finalName>quorummq-${project.version}</finalName>
+                  <appendAssemblyId>false</appendAssemblyId>
+                  <attach>false</attach>
+                  <tarLongFileMode>posix</tarLongFileMode>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.vafer</groupId>
+            <artifactId>jdeb</artifactId>
+            <version>1.15</version>
+            <configuration>
+              <deb>${project.build.directory}/quorummq-${project.version}.deb</deb>
+              <attach>false</attach>
+              <dataSet>
+                <data>
+                  <type>directory</type>
+                  <src>${project.build.directory}/quorummq</src>
+                  <includes>etc/*,lib/*.jar</includes>
+                  <mapper>
+                    <type>perm</type>
+                    <prefix>/usr/lib/quorummq</prefix>
+                  </mapper>
+                </data>
+                <data>
+                  <type>directory</type>
+                  <src>${project.build.directory}/quorummq/bin</src>
+                  <mapper>
+                    <type>perm</type>
+                    <prefix>/usr/lib/quorummq/bin</prefix>
+                    <filemode>755</filemode>
+                  </mapper>
+                </data>
+                <data>
+                  <type>directory</type>
+                  <src>${project.build.directory}/quorummq</src>
+                  <includes>LICENSE,CHANGELOG.md,docs/**</includes>
+                  <mapper>
+                    <type>perm</type>
+                    <prefix>/usr/share/doc/quorummq</prefix>
+                  </mapper>
+                </data>
+                <data>
+                  <type>directory</type>
+                  <src>${project.build.directory}/quorummq</src>
+                  <includes>monitoring/*</includes>
+                  <mapper>
+                    <type>perm</type>
+                    <prefix>/usr/share/quorummq</prefix>
+                  </mapper>
+                </data>
+                <data>
+                  <type>directory</type>
+                  <src>${project.basedir}/src/deb</src>
+                  <includes>quorummq*</includes>
+                  <mapper>
+                    <type>perm</type>
+                    <prefix>/usr/bin</prefix>
+                    <filemode>755</filemode>
+                  </mapper>
+                </data>
+                <data>
+                  <type>file</type>
+                  <src>${project.build.directory}/quorummq/systemd/quorummq.service</src>
+                  <dst>/lib/systemd/system/quorummq.service</dst>
+                </data>
+                <data>
+                  <type>file</type>
+                  <src>${project.build.directory}/quorummq/systemd/quorummq.default</src>
+                  <dst>/etc/default/quorummq</dst>
+                </data>
+                <data>
+                  <type>link</type>
+                  <linkName>./etc/quorummq</linkName>
+                  <linkTarget>/var/lib/quorummq/node/etc</linkTarget>
+                </data>
+              </dataSet>
+            </configuration>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>jdeb</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <profile>
       <!-- Breaks whole clusters in every way. -->
       <id>faults</id>

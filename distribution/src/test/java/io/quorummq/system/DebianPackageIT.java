@@ -1,0 +1,114 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.system;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The life of the Debian package, by the real dpkg; a script stands in for the running systemd. */
+@Tag("fault")
+final class DebianPackageIT {
+    private static final int CHANGED_ADMIN_PORT = 9191;
+
+    private Sandbox machine;
+
+    @Test
+    void messagesOutliveUpgradeAndRemovalAndPurgeLeavesNothing(@TempDir Path scratch) throws Exception {
+        Prerequisite.programs("dpkg", "systemd-analyze");
+        try (var booted = Sandbox.boot(scratch)) {
+            machine = booted;
+            installationStartsTheServiceAsItsUser();
+            journalHoldsNoSecret();
+            upgradeKeepsMessagesAndSettings();
+            wrongInstanceChangesNothing();
+            serviceBecomesANodeOfACluster();
+            removalKeepsMessages();
+            purgeLeavesNoFile();
+        }
+    }
+
+    private void installationStartsTheServiceAsItsUser() throws Exception {
+        machine.feed(
+                Sandbox.built(".deb"),
+                "cat >quorummq.deb; dpkg -i quorummq.deb | tee /run/installation; test ${PIPESTATUS[0]} = 0");
+        machine.awaitReady(9090);
+
+        assertThat(machine.run("systemd-analyze verify /lib/systemd/system/quorummq.service 2>&1"))
+                .doesNotContain("quorummq");
+        assertThat(machine.run("systemctl is-enabled quorummq")).isEqualTo("enabled");
+        assertThat(machine.run("stat -c %U /proc/$(cat /run/service.pid)")).isEqualTo("quorummq");
+        assertThat(machine.run("grep -o '/usr/lib/quorummq/.*jsa' /proc/$(cat /run/service.pid)/maps"))
+                .contains("classes-");
+        machine.run("cd /root; quorummq queue create orders; quorummq send orders 'before the upgrade'");
+    }
+
+    private void journalHoldsNoSecret() throws Exception {
+        var key = machine.run("awk '/^AKID/ { print $2 }' /etc/quorummq/credential");
+
+        assertThat(machine.run("cat /run/installation /run/journal"))
+                .contains("ready in")
+                .doesNotContain(key, "Signature=");
+        assertThat(machine.attempt("runuser -u nobody cat /etc/quorummq/credential")
+                        .err())
+                .contains("Permission denied");
+    }
+
+    private void upgradeKeepsMessagesAndSettings() throws Exception {
+        machine.run("echo QUORUMMQ_ADMIN_PORT=" + CHANGED_ADMIN_PORT + " >>/etc/default/quorummq");
+
+        machine.run("""
+                dpkg-deb --raw-extract quorummq.deb next
+                sed -i 's/^Version: .*/&+1/' next/DEBIAN/control
+                mv next/usr/lib/quorummq/lib/{distribution-*,distribution-next.jar}
+                dpkg-deb -Znone --build next next.deb
+                dpkg -i next.deb
+                """);
+
+        machine.awaitReady(CHANGED_ADMIN_PORT);
+        assertThat(machine.run("quorummq receive orders")).contains("before the upgrade");
+        assertThat(machine.run("cd /usr/lib/quorummq/lib; echo distribution-* classes-[0-9]*.jsa"))
+                .matches("distribution-next.jar classes-\\S+");
+    }
+
+    private void wrongInstanceChangesNothing() throws Exception {
+        machine.run(
+                "quorummq create cluster --nodes 2 --tls; cp -a cluster/n1 broken; echo '<' >broken/etc/broker.xml");
+
+        assertThat(machine.attempt("quorummq-use-instance cluster").err()).contains("is no instance");
+        assertThat(machine.attempt("quorummq-use-instance /var/lib/quorummq/node")
+                        .err())
+                .contains("started before");
+        assertThat(machine.attempt("quorummq-use-instance broken").err()).contains("nothing was changed");
+        assertThat(machine.run("systemctl is-active quorummq; ls /var/lib/quorummq"))
+                .isEqualTo("node");
+    }
+
+    private void serviceBecomesANodeOfACluster() throws Exception {
+        machine.run("quorummq-use-instance cluster/n1; cluster/n2/bin/quorummq run >>/run/journal 2>&1 &");
+
+        machine.awaitReady(CHANGED_ADMIN_PORT);
+        machine.eventually("quorummq cluster status | grep 'n2 .* ok'", "/run/journal");
+        assertThat(machine.run("find /var/lib/quorummq ! -user quorummq")).isEmpty();
+    }
+
+    private void removalKeepsMessages() throws Exception {
+        machine.run("dpkg --remove quorummq");
+
+        assertThat(machine.attempt("systemctl is-active quorummq").isDone()).isFalse();
+        assertThat(machine.run("find /usr/lib /usr/bin /usr/share -maxdepth 3 -name '*quorummq*'"))
+                .isEmpty();
+        machine.run("test -s /var/lib/quorummq/node/data/member.properties");
+        machine.run(
+                "cat $(find /var/lib/quorummq/replaced-*/data -type f) | tr -d '\\0' | grep -aq 'before the upgrade'");
+    }
+
+    private void purgeLeavesNoFile() throws Exception {
+        machine.run("dpkg --purge quorummq");
+
+        assertThat(machine.run("find /etc /var/lib /var/log -maxdepth 4 -name '*quorummq*'"))
+                .isEmpty();
+    }
+}

@@ -1,0 +1,34 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.system;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Assumptions;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** What a test needs of the machine. Without it the test is skipped, loudly, but never in CI. */
+final class Prerequisite {
+    private static final Logger LOG = LoggerFactory.getLogger(Prerequisite.class);
+
+    private Prerequisite() {}
+
+    static void programs(String... names) {
+        for (var name : names) {
+            if (Stream.of(System.getenv("PATH").split(":", -1))
+                    .noneMatch(place -> Files.isExecutable(Path.of(place, name)))) {
+                missing("the program " + name + " is not installed");
+            }
+        }
+    }
+
+    /** Ends the test. */
+    static void missing(String reason) {
+        if ("true".equals(System.getenv("CI"))) {
+            throw new AssertionError(reason);
+        }
+        LOG.error("*** A test is SKIPPED: {} ***", reason);
+        Assumptions.abort(reason);
+    }
+}

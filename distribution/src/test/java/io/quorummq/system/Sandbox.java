@@ -1,0 +1,128 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.system;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.quorummq.torture.cluster.Outcome;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/** A copy of this machine to install things on, with files, processes and a network of its own, of which nothing stays. */
+final class Sandbox implements AutoCloseable {
+    /** Where {@link #unpackTarball} puts it, and scripts run. */
+    static final String DIRECTORY = "/run/work";
+
+    private static final Path RESOURCES = Path.of("src/test/resources/sandbox");
+    private static final Duration COMMAND_MAX = Duration.ofMinutes(5);
+
+    private final Process namespaces;
+    private final long firstProcess;
+    private final Path scratch;
+
+    private Sandbox(Process namespaces, Path scratch) {
+        this.namespaces = namespaces;
+        this.firstProcess = namespaces.children().findFirst().orElseThrow().pid();
+        this.scratch = scratch;
+    }
+
+    static Sandbox boot(Path scratch) throws Exception {
+        Prerequisite.programs("unshare", "nsenter", "setpriv", "ip", "curl", "useradd", "systemctl");
+        var command = new ArrayList<>(
+                List.of("unshare --mount --propagation private --net --uts --pid --kill-child bash".split(" ")));
+        command.add(RESOURCES.resolve("boot").toString());
+        command.add(Files.createTempDirectory(scratch, "root").toString());
+        var process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        var said = process.inputReader(UTF_8).readLine();
+        if (!"booted".equals(said)) {
+            process.destroyForcibly().waitFor();
+            Prerequisite.missing("a sandbox needs root, namespaces and overlayfs: " + said);
+        }
+        var sandbox = new Sandbox(process, scratch);
+        if (!sandbox.attempt("java -version && ! id quorummq").isDone()) {
+            sandbox.close();
+            Prerequisite.missing("a sandbox needs /usr/bin/java, and a machine without the user quorummq");
+        }
+        sandbox.copyResource("systemctl", "/usr/local/bin");
+        return sandbox;
+    }
+
+    /** The package that the build has made, by the end of its name. */
+    static Path built(String extension) {
+        return Path.of(System.getProperty("quorummq.packages") + extension);
+    }
+
+    void unpackTarball() throws Exception {
+        feed(built(".tar.gz"), "tar -xz --strip-components 1");
+    }
+
+    void copyResource(String name, String directory) throws Exception {
+        feed(RESOURCES.resolve(name), "cd %s; cat >%s; chmod 755 %<s".formatted(directory, name));
+    }
+
+    void write(String file, String text) throws Exception {
+        feed(
+                Files.writeString(Files.createTempFile(scratch, "in", ".txt"), text),
+                "mkdir -p $(dirname %s); cat >%<s".formatted(file));
+    }
+
+    /** Runs a script that has to succeed, with a file of the machine as its input. */
+    String feed(Path input, String script) throws Exception {
+        var outcome = Launcher.run(shell(script).redirectInput(input.toFile()), scratch, COMMAND_MAX);
+        assertThat(outcome.exitCode())
+                .as("%s%n%s%s", script, outcome.out(), outcome.err())
+                .isZero();
+        return outcome.out().strip();
+    }
+
+    /** Runs a script that has to succeed, and gives what it printed. */
+    String run(String script) throws Exception {
+        return feed(Path.of("/dev/null"), script);
+    }
+
+    Outcome attempt(String script) throws Exception {
+        return Launcher.run(shell(script), scratch, COMMAND_MAX);
+    }
+
+    /** Runs a script until it succeeds; if it never does, shows these logs. */
+    void eventually(String script, String logs) {
+        await().atMost(TestCluster.PATIENCE)
+                .pollInterval(Duration.ofMillis(500))
+                .untilAsserted(() -> run("{ %s; } || { tail -n 30 %s; exit 1; }".formatted(script, logs)));
+    }
+
+    void awaitReady(int adminPort) {
+        eventually("curl -sf http://127.0.0.1:" + adminPort + "/health/ready", "/run/journal");
+    }
+
+    private ProcessBuilder shell(String script) {
+        // its process id may be another's by now
+        assertThat(namespaces.isAlive()).as("the sandbox is there").isTrue();
+        var shell = new ProcessBuilder(
+                "nsenter",
+                "--target=" + firstProcess,
+                "--mount",
+                "--net",
+                "--uts",
+                "--pid",
+                "bash",
+                "-ec",
+                "umask 022; mkdir -p %s; cd %<s; %s".formatted(DIRECTORY, script));
+        shell.environment().clear();
+        shell.environment().put("PATH", "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin");
+        shell.environment().put("QUORUMMQ_JAVA_OPTS", Launcher.SHORT_LIVED);
+        return shell;
+    }
+
+    /** With the first process all others end. */
+    @Override
+    public void close() throws IOException {
+        namespaces.getOutputStream().close();
+        namespaces.onExit().join();
+    }
+}

@@ -1,0 +1,26 @@
+# In the unpacked tarball: docker build -t quorummq .
+# Any base with Java 17 or newer, bash and useradd will do.
+ARG BASE=eclipse-temurin:17-jre
+FROM ${BASE}
+
+COPY lib/*.jar /opt/quorummq/lib/
+COPY etc/* /opt/quorummq/etc/
+COPY bin/quorummq container/* /opt/quorummq/bin/
+COPY LICENSE /opt/quorummq/
+RUN groupadd --gid 10001 quorummq \
+    && useradd --uid 10001 --gid 10001 --home-dir /var/lib/quorummq --shell /usr/sbin/nologin quorummq \
+    && install -d -o quorummq -g quorummq -m 770 /var/lib/quorummq \
+    && ln -s /opt/quorummq/bin/quorummq /usr/local/bin/quorummq \
+    && quorummq class-archive
+
+# The home lies below the volume, whose root may belong to somebody else and hold lost+found.
+ENV QUORUMMQ_HOME=/var/lib/quorummq/node \
+    QUORUMMQ_HOST=0.0.0.0 \
+    QUORUMMQ_ADMIN_HOST=0.0.0.0 \
+    QUORUMMQ_BANNER_SECRETS=false
+USER 10001:10001
+VOLUME /var/lib/quorummq
+EXPOSE 5672 7400 8080 9090 61616
+HEALTHCHECK --interval=10s --timeout=5s --start-period=120s CMD ["/opt/quorummq/bin/health-check"]
+ENTRYPOINT ["/opt/quorummq/bin/entry-point"]
+CMD ["run"]

@@ -1,0 +1,139 @@
+# Three nodes of QuorumMQ. They need the secrets that make-secrets writes: see docs/install.md.
+apiVersion: v1
+kind: Service
+metadata:
+  # A name for each pod: for the other nodes, and for JMS and AMQP clients, which try all three to find the leader.
+  name: quorummq-nodes
+  labels: {app.kubernetes.io/name: quorummq}
+spec:
+  clusterIP: None
+  # No node is ready before it has found the others.
+  publishNotReadyAddresses: true
+  selector: {app.kubernetes.io/name: quorummq}
+  ports:
+    - {name: raft, port: 7400, targetPort: raft}
+    - {name: core, port: 61616, targetPort: core}
+    - {name: amqp, port: 5672, targetPort: amqp}
+    - {name: admin, port: 9090, targetPort: admin}
+---
+apiVersion: v1
+kind: Service
+metadata:
+  # The CMQ API, which every node serves.
+  name: quorummq
+  labels: {app.kubernetes.io/name: quorummq}
+spec:
+  selector: {app.kubernetes.io/name: quorummq}
+  ports:
+    - {name: cmq, port: 8080, targetPort: cmq}
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: quorummq
+  labels: {app.kubernetes.io/name: quorummq}
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels: {app.kubernetes.io/name: quorummq}
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: quorummq
+  labels: {app.kubernetes.io/name: quorummq}
+spec:
+  serviceName: quorummq-nodes
+  # The members are those of make-secrets: another number here does not change them.
+  replicas: 3
+  # The first pod alone would never be ready. Updates still go pod by pod.
+  podManagementPolicy: Parallel
+  # Time to catch up before an update takes the next pod.
+  minReadySeconds: 30
+  selector:
+    matchLabels: {app.kubernetes.io/name: quorummq}
+  template:
+    metadata:
+      labels: {app.kubernetes.io/name: quorummq}
+    spec:
+      # They would be variables QUORUMMQ_..., which a node takes for settings.
+      enableServiceLinks: false
+      automountServiceAccountToken: false
+      terminationGracePeriodSeconds: 120
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 10001
+        runAsGroup: 10001
+        fsGroup: 10001
+        fsGroupChangePolicy: OnRootMismatch
+        seccompProfile: {type: RuntimeDefault}
+      affinity:
+        podAntiAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - topologyKey: kubernetes.io/hostname
+              labelSelector:
+                matchLabels: {app.kubernetes.io/name: quorummq}
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm:
+                topologyKey: topology.kubernetes.io/zone
+                labelSelector:
+                  matchLabels: {app.kubernetes.io/name: quorummq}
+      containers:
+        - name: quorummq
+          image: quorummq
+          env:
+            - name: QUORUMMQ_NODE
+              valueFrom:
+                fieldRef: {fieldPath: metadata.name}
+          ports:
+            - {name: cmq, containerPort: 8080}
+            - {name: core, containerPort: 61616}
+            - {name: amqp, containerPort: 5672}
+            - {name: admin, containerPort: 9090}
+            - {name: raft, containerPort: 7400}
+          startupProbe:
+            httpGet: {path: /health/live, port: admin}
+            periodSeconds: 5
+            timeoutSeconds: 5
+            failureThreshold: 60
+          # Not /health/ready: a restart does not help a node that waits for the others.
+          livenessProbe:
+            httpGet: {path: /health/live, port: admin}
+            timeoutSeconds: 5
+            failureThreshold: 6
+          readinessProbe:
+            httpGet: {path: /health/ready, port: admin}
+            periodSeconds: 5
+            timeoutSeconds: 5
+          # No limit of CPU: a throttled leader misses its heartbeats.
+          resources:
+            requests: {cpu: "1", memory: 2Gi}
+            limits: {memory: 2Gi}
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: {drop: [ALL]}
+          terminationMessagePolicy: FallbackToLogsOnError
+          volumeMounts:
+            - {name: data, mountPath: /var/lib/quorummq}
+            - {name: tmp, mountPath: /tmp}
+            - {name: nodes, mountPath: /etc/quorummq/nodes, readOnly: true}
+            - {name: bootstrap, mountPath: /etc/quorummq/bootstrap, readOnly: true}
+            - {name: etc, mountPath: /etc/quorummq/etc, readOnly: true}
+      volumes:
+        - name: tmp
+          emptyDir: {}
+        - name: nodes
+          secret: {secretName: quorummq-nodes}
+        - name: bootstrap
+          secret: {secretName: quorummq-bootstrap, optional: true}
+        - name: etc
+          secret: {secretName: quorummq-etc, optional: true}
+  volumeClaimTemplates:
+    - metadata:
+        name: data
+      spec:
+        accessModes: [ReadWriteOnce]
+        resources:
+          requests: {storage: 50Gi}

@@ -1,0 +1,151 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.system;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.nio.file.Path;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The Dockerfile and the manifests of the tarball, as far as they can be run without Docker and Kubernetes. */
+@Tag("fault")
+final class ContainerIT {
+    private static final String READY = "readinessProbe";
+
+    @AutoClose
+    private static Sandbox machine;
+
+    private static Image image;
+
+    private Pods pods;
+
+    @BeforeAll
+    static void buildImage(@TempDir Path scratch) throws Exception {
+        machine = Sandbox.boot(scratch);
+        machine.unpackTarball();
+        image = Image.build(machine);
+    }
+
+    @Test
+    void containerAloneIsHealthyWhileItServesWithTheCredentialOfItsEnvironment() throws Exception {
+        var credential = "QUORUMMQ_SECRET_ID=AKIDalone QUORUMMQ_SECRET_KEY=not-for-the-log ";
+        var healthCheck = image.inside(image.healthCheck());
+
+        var process = machine.run(image.inside(credential + image.entryPoint()) + " >/run/log 2>&1 & echo $!");
+
+        machine.eventually(healthCheck, "/run/log");
+        machine.run(image.inside(credential + "quorummq queue create orders"));
+        assertThat(machine.run("stat -c %U /proc/" + process)).isEqualTo("quorummq");
+        assertThat(machine.run("cat /run/log")).contains("ready in").doesNotContain("not-for-the-log", "Signature=");
+        machine.run("kill " + process);
+        machine.eventually("! " + healthCheck, "/run/log");
+    }
+
+    @Test
+    void podBeyondTheMembersDoesNotBecomeABrokerOfItsOwn() throws Exception {
+        var outcome = machine.attempt(image.inside("QUORUMMQ_NODE=quorummq-3 " + image.entryPoint()));
+
+        assertThat(outcome.exitCode()).isEqualTo(2);
+        assertThat(outcome.err()).contains("QUORUMMQ_NODE is quorummq-3");
+    }
+
+    @Test
+    void podsFormAClusterThatOutlivesNewAddressesAndALostVolume() throws Exception {
+        pods = new Pods(machine, image, "shop");
+        machine.run("kubernetes/make-secrets secrets shop");
+        pods.applySecret(machine.run("cat secrets/nodes.yaml"));
+        pods.applySecret(machine.run("cat secrets/bootstrap.yaml"));
+        configureWithoutRehearsals();
+
+        podsWaitUntilTheirNamesResolve();
+        jmsClientFindsTheLeader();
+        var isFirstLeading =
+                machine.attempt("curl -sf http://quorummq-0:9090/health/leader").isDone();
+        followerComesBackAtANewAddressWithANewCertificate(isFirstLeading ? "quorummq-1" : "quorummq-0");
+        podWithoutItsVolumeJoinsOnlyWhenItIsReplaced("quorummq-2");
+
+        assertThat(machine.run(pods.exec("quorummq-2", "quorummq receive orders")))
+                .contains("kept");
+        machine.eventually(pods.exec("quorummq-1", "quorummq cluster verify"), Pods.LOGS);
+    }
+
+    private void configureWithoutRehearsals() throws Exception {
+        var brokerXml = machine.run(
+                "sed '/ReplicationPlugin/a <property key=\"rehearsals\" value=\"0\"/>' etc/broker.xml | base64 -w0");
+        pods.applySecret("{metadata: {name: quorummq-etc, namespace: shop}, data: {broker.xml: " + brokerXml + "}}");
+    }
+
+    private void podsWaitUntilTheirNamesResolve() throws Exception {
+        for (var pod : pods.names()) {
+            pods.start(pod);
+        }
+        for (var pod : pods.names()) {
+            pods.awaitProbe(pod, "startupProbe");
+            await().atMost(TestCluster.PATIENCE)
+                    .until(() -> pods.log(pod), log -> log.contains("waiting for quorummq-"));
+            pods.awaitProbe(pod, "livenessProbe");
+            assertThat(machine.attempt(pods.probe(pod, READY)).isDone()).isFalse();
+            assertThat(machine.attempt(pods.exec(pod, image.healthCheck())).isDone())
+                    .isFalse();
+        }
+
+        pods.publishNames();
+
+        pods.names().forEach(pod -> pods.awaitProbe(pod, READY));
+        machine.run(pods.exec("quorummq-0", "grep rehearsals /var/lib/quorummq/node/etc/broker.xml"));
+    }
+
+    private void jmsClientFindsTheLeader() throws Exception {
+        machine.copyResource("Send.java", ".");
+        var url = "quorummq://" + pods.names().stream().map(pods::host).collect(Collectors.joining(","))
+                + "?failover.startupMaxReconnectAttempts=-1";
+        var credential = machine.run("awk '/^AKID/ { print $1, $2 }' secrets/quorummq-0/etc/credential");
+
+        machine.run("java $QUORUMMQ_JAVA_OPTS -cp 'lib/*' Send.java '%s' %s orders kept".formatted(url, credential));
+    }
+
+    private void followerComesBackAtANewAddressWithANewCertificate(String pod) throws Exception {
+        var certificate = pods.exec(pod, "cat /var/lib/quorummq/node/etc/tls/node.crt");
+        var before = machine.run(certificate);
+        machine.run("kubernetes/make-secrets --renew secrets");
+        pods.applySecret(machine.run("cat secrets/nodes.yaml"));
+
+        pods.vanish(pod);
+        pods.start(pod);
+        pods.awaitProbe(pod, "startupProbe");
+        pods.publishNames();
+
+        pods.awaitProbe(pod, READY);
+        assertThat(machine.run(certificate)).isNotEqualTo(before);
+    }
+
+    private void podWithoutItsVolumeJoinsOnlyWhenItIsReplaced(String pod) throws Exception {
+        assertThat(pods.stop(pod)).isZero();
+        pods.loseVolume(pod);
+        assertRefused(pod, "was formed before and lost its data");
+        pods.deleteSecret("quorummq-bootstrap");
+        assertRefused(pod, "has not admitted node " + pod);
+
+        machine.run("{ " + pods.exec("quorummq-0", "quorummq cluster replace " + pod)
+                + " && touch replaced; } >replacing 2>&1 &");
+        machine.eventually("grep Admitted replacing", "replacing");
+        pods.start(pod);
+        pods.publishNames();
+
+        machine.eventually("test -e replaced", "replacing " + Pods.LOGS);
+        pods.awaitProbe(pod, READY);
+    }
+
+    private void assertRefused(String pod, String reason) throws Exception {
+        pods.start(pod);
+        pods.publishNames();
+
+        assertThat(pods.awaitEnd(pod)).isEqualTo(2);
+        assertThat(pods.log(pod)).contains(reason, "quorummq cluster replace " + pod);
+    }
+}

@@ -43,6 +43,7 @@ start() {
 }
 
 stop() {
+    # shellcheck disable=SC2086 # several process ids
     kill $nodes
     wait
     nodes=

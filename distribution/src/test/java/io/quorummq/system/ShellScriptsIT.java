@@ -1,0 +1,28 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.system;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorummq.torture.cluster.Outcome;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The launcher, the gate, and the scripts of the packages and their tests. */
+final class ShellScriptsIT {
+    @Test
+    void shellcheckFindsNothing(@TempDir Path scratch) throws Exception {
+        Prerequisite.programs("shellcheck");
+        var search = new ProcessBuilder(
+                "grep", "-rlI", "^#!.*sh$", "../quorummq", "../.ci", "src", "node/src", "--exclude-dir=old-release");
+        var scripts = Launcher.run(search, scratch, TestCluster.PATIENCE)
+                .out()
+                .lines()
+                .toList();
+        assertThat(scripts).contains("../quorummq", "src/deb/control/postinst");
+        var check = new ProcessBuilder("shellcheck", "--format=gcc");
+        check.command().addAll(scripts);
+
+        assertThat(Launcher.run(check, scratch, TestCluster.PATIENCE)).isEqualTo(new Outcome(0, "", ""));
+    }
+}

@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.quorummq.core.artemis.Clients.Protocol;
 import io.quorummq.core.queue.QueueAttributes;
@@ -162,7 +163,7 @@ class QueueAndTopicTest {
             engine.create(name, QueueAttributes.DEFAULT);
             core.createProducer(name).send(core.createMessage(true));
 
-            assertThat(engine.counts(name).active()).isEqualTo(1);
+            await().until(() -> engine.counts(name).active() == 1);
             assertThat(subscription.receive(200)).isNull();
         }
     }

@@ -43,9 +43,6 @@ public final class Load implements AutoCloseable {
 
     private static final int TWO_PHASE_SENDERS = 3;
 
-    /** Each publisher waits for its answer, so a high rate needs several of each kind. */
-    private static final int COPIES_PER_TEAM = 1500;
-
     private final Access access;
     private final History history;
     private final LoadSettings settings;
@@ -110,7 +107,7 @@ public final class Load implements AutoCloseable {
         }
         startConsumers();
         if (settings.outlets() == Outlets.TOPIC) {
-            for (int team = 0; team <= settings.ratePerSecond() / COPIES_PER_TEAM; team++) {
+            for (int team = 0; team < settings.publishersPerKind(); team++) {
                 publish(team, PUBLISHED_IN_BULK_BY_HTTP, PUBLISHED_IN_BULK);
             }
         } else if (settings.outlets() == Outlets.ALL) {

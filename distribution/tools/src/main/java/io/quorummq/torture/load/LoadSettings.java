@@ -23,6 +23,7 @@ public record LoadSettings(
     private static final int BODY_LENGTH_MIN = 64;
     private static final int SENDERS_PER_PROTOCOL = 2;
     private static final int DELAY_SECONDS_MAX = 20;
+    private static final int COPIES_PER_PUBLISHER = 1500;
 
     /** Refuses what would be no load. */
     public LoadSettings {
@@ -58,6 +59,11 @@ public record LoadSettings(
                 seconds,
                 ratePerSecond,
                 outlets);
+    }
+
+    /** Each waits for its answer, so a high rate needs several. */
+    int publishersPerKind() {
+        return 1 + (int) (ratePerSecond / COPIES_PER_PUBLISHER);
     }
 
     /** The same, to these. */

@@ -4,6 +4,7 @@ package io.quorummq.core.artemis.rewind;
 import io.quorummq.core.artemis.message.MessageMapper;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.storage.Operation;
+import io.quorummq.core.artemis.storage.PageFile;
 import io.quorummq.core.thread.Unattended;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package io.quorummq.core.artemis.rewind;
+package io.quorummq.core.artemis.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

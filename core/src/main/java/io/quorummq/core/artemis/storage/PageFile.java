@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package io.quorummq.core.artemis.rewind;
+package io.quorummq.core.artemis.storage;
 
 import java.nio.ByteBuffer;
 import java.util.BitSet;
@@ -11,7 +11,7 @@ import org.apache.activemq.artemis.core.io.SequentialFile;
  * The file of a page, in Artemis' format: for each message a brace, the length, the id of its transaction, the rest, and a brace. The
  * transaction of a consumed message is forgotten; to be read once more, it has to have none.
  */
-final class PageFile {
+public final class PageFile {
     private static final int HEAD = Byte.BYTES + Integer.BYTES;
     private static final int TAIL = Byte.BYTES;
     private static final long NO_TRANSACTION = -1;
@@ -21,12 +21,12 @@ final class PageFile {
 
     private final SequentialFile file;
 
-    PageFile(SequentialFile file) {
+    public PageFile(SequentialFile file) {
         this.file = file;
     }
 
     /** Lets the messages with these numbers be of no transaction. Reads first: each read after a write would wait for its commit. */
-    void settle(BitSet numbers) throws Exception {
+    public void settle(BitSet numbers) throws Exception {
         file.open();
         try {
             var page = ByteBuffer.allocate(Math.toIntExact(file.size()));

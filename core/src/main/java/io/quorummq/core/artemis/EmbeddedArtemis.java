@@ -13,6 +13,7 @@ import io.quorummq.core.artemis.catalog.SharedAddresses;
 import io.quorummq.core.artemis.catalog.Spellings;
 import io.quorummq.core.artemis.consumer.BrowserRules;
 import io.quorummq.core.artemis.consumer.Refusals;
+import io.quorummq.core.artemis.deadletter.PagedDeadLetters;
 import io.quorummq.core.artemis.delay.DelayEngine;
 import io.quorummq.core.artemis.management.ManagementEngine;
 import io.quorummq.core.artemis.message.BodySize;
@@ -109,6 +110,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
                 new DelayEngine(server, new DelayTargets(context), settings.delayedBytesMax(), context.clock()),
                 topics,
                 new PushQueues(server, context, settings.pushedBytesMax(), settings.ageScan()),
+                new PagedDeadLetters(server),
                 new ManagementEngine(
                         server,
                         context,

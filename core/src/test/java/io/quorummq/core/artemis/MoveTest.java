@@ -195,6 +195,27 @@ final class MoveTest {
     }
 
     @Test
+    void deadLettersOnPagesKeepNoTransactionInMemoryAndComeAllTheSame() throws JMSException {
+        fill("orders", 500);
+        refuse("orders", 500);
+
+        await().atMost(PATIENCE)
+                .until(() -> engine.engine()
+                                .server()
+                                .getPagingManager()
+                                .getTransactions()
+                                .size()
+                        < 256);
+        var all = new ArrayList<>(engine.take("DLQ", 150));
+        engine.restart();
+        await().atMost(PATIENCE).until(() -> counts("DLQ").visible() == 500 - all.size());
+        var moved = ended(move(Kind.REDRIVE, "DLQ", Selection.ALL, "")).moved();
+        all.addAll(takeAll("orders", (int) moved));
+
+        assertThat(all).containsExactlyInAnyOrderElementsOf(numbers(0, 500));
+    }
+
+    @Test
     void aSlowMoveCanBeCancelled() throws JMSException {
         fill("orders", 200);
         var slow = management().move(new Move.Request(Kind.DISCARD, "orders", Selection.ALL, "", Long.MAX_VALUE, 1));

@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
+import org.apache.activemq.artemis.core.paging.PagedMessage;
 import org.apache.activemq.artemis.core.paging.cursor.PagedReference;
 import org.apache.activemq.artemis.core.paging.cursor.impl.PageSubscriptionImpl.PageCursorInfo;
 import org.apache.activemq.artemis.core.server.MessageReference;
@@ -107,7 +108,8 @@ final class Backlog {
         try (var messages = read.iterator()) {
             while (messages.hasNext()) {
                 var message = messages.next();
-                if (Arrays.stream(message.getQueueIDs()).anyMatch(id -> id == queue.getID())) {
+                if (Arrays.stream(message.getQueueIDs()).anyMatch(id -> id == queue.getID())
+                        && isCommitted(store, message)) {
                     unread.add(store.getCursorProvider().newReference(message, queue.getPageSubscription()));
                 }
             }
@@ -118,7 +120,13 @@ final class Backlog {
         return unread;
     }
 
-    /** Whether a message of a page is visible, and neither the queue nor anybody else has taken it from there. */
+    /** Asked when the page is read: later its transaction may have been settled. */
+    private static boolean isCommitted(EnginePagingStore store, PagedMessage message) {
+        var tx = store.getPagingManager().getTransaction(message.getTransactionID());
+        return message.getTransactionID() < 0 || (tx != null && tx.isCommit());
+    }
+
+    /** Whether a message of {@link #readPage} is visible, and neither the queue nor anybody else has taken it from there. */
     boolean isUnread(MessageReference ref) {
         if (store == null
                 || !(queue instanceof GateQueue gate)
@@ -133,8 +141,6 @@ final class Backlog {
                         && consumed.isRemoved(message.getMessageNumber()))) {
             return false;
         }
-        var tx = store.getPagingManager().getTransaction(message.getTransactionID());
-        return (message.getTransactionID() < 0 || (tx != null && tx.isCommit()))
-                && gate.gate().isOpenFor(ref);
+        return gate.gate().isOpenFor(ref);
     }
 }

@@ -25,7 +25,7 @@ public final class PageFile {
         this.file = file;
     }
 
-    /** Lets the messages with these numbers be of no transaction. Reads first: each read after a write would wait for its commit. */
+    /** Lets the messages with these numbers be of no transaction, durably. Reads first: each read after a write would wait for its commit. */
     public void settle(BitSet numbers) throws Exception {
         file.open();
         try {
@@ -40,6 +40,7 @@ public final class PageFile {
                 file.writeDirect(page.slice(first, together.last() + Long.BYTES - first), false);
                 together.clear();
             }
+            file.sync();
         } finally {
             file.close();
         }

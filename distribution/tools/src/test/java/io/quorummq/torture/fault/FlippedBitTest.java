@@ -59,10 +59,10 @@ final class FlippedBitTest {
     @Test
     void inTheQueuesFilesItIsInWhatTheLastCheckpointHas() throws IOException {
         var data = Files.createDirectories(home.resolve("data/shard-0/files/data"));
-        write(data.resolve("1"), new byte[100]);
         write(data.resolve("2"), new byte[100]);
         write(data.resolve("3"), new byte[0]);
         write(data.resolveSibling("manifest-00000000000000000007-1"), new byte[10]);
+        write(data.resolve("1"), new byte[100]);
         Files.setLastModifiedTime(data.resolve("2"), LONG_AGO);
         Files.setLastModifiedTime(data.resolve("3"), LONG_AGO);
 

@@ -8,6 +8,16 @@ import java.util.Map;
 public final class AdminPlugin extends PluginSettings {
     @Override
     protected Map<String, String> usual() {
-        return Map.of("host", "${quorummq.admin.host:127.0.0.1}", "port", "${quorummq.admin.port:9090}");
+        return Map.of(
+                "host",
+                "${quorummq.admin.host:127.0.0.1}",
+                "port",
+                "${quorummq.admin.port:9090}",
+                "https-port",
+                "${quorummq.admin.https.port:}",
+                "key-store",
+                "${quorummq.admin.key.store:}",
+                "key-store-password",
+                "${quorummq.admin.key.store.password:}");
     }
 }

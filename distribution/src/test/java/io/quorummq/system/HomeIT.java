@@ -71,7 +71,8 @@ final class HomeIT {
         var installation = Launcher.assembledDirectory().toString();
         var found = launcher.with(Map.of("QUORUMMQ_INSTALLATION", installation));
         try (var node = RunningNode.start(found, directory)) {
-            assertThat(found.run("receive", "cmq").out()).contains("first");
+            // of a queue without retention: the stored messages grow older with every day
+            assertThat(found.run("receive", "bodies-core").out()).contains("text");
             assertThat(node.stop()).isZero();
         }
         var talkative = launcher.with(Map.of("QUORUMMQ_INSTALLATION", installation, "QUORUMMQ_DEBUG", "1"));

@@ -112,7 +112,9 @@ public final class CmqCommands {
 
     private CmqClient client(CommandSpec command) {
         try {
-            var given = endpoint != null ? endpoint : login.endpoint().orElse(URI.create(DEFAULT_ENDPOINT));
+            var given = endpoint != null
+                    ? endpoint
+                    : login.endpoint().map(ClientAddress::of).map(URI::create).orElse(URI.create(DEFAULT_ENDPOINT));
             return CmqClient.blocking(given, login.required(), clock, random);
         } catch (CredentialException | IllegalArgumentException e) {
             throw new ParameterException(command.commandLine(), e.getMessage(), e);

@@ -63,6 +63,16 @@ final class MissingNodeTest {
         assertThat(err.toString()).contains("http://127.0.0.1:2:");
     }
 
+    /** Java would ask for the machine's own name, which a container may not know. */
+    @Test
+    void aNodeThatListensEverywhereIsAskedOnLoopback() throws IOException {
+        var home = home(1);
+        Files.writeString(home.cmqEndpoint(), "http://0.0.0.0:2");
+
+        assertThat(list(home)).isEqualTo(1);
+        assertThat(err.toString()).contains("http://127.0.0.1:2:");
+    }
+
     @Test
     void whoeverIsAtTheUsualPortIsNotAskedForAHomeWhosePortIsChosenAtEachStart() {
         assertThat(list(home(0))).isEqualTo(1);

@@ -23,10 +23,13 @@ import org.apache.activemq.artemis.core.postoffice.Binding;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.core.server.impl.AddressInfo;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Counts what an engine holds. */
 record ArtemisInventory(ActiveMQServer server, EngineContext context, TopicBroker cmqTopics, Operator operator)
         implements Inventory {
+    private static final Logger LOG = LoggerFactory.getLogger(ArtemisInventory.class);
     private static final Comparator<String> BY_NAME =
             String.CASE_INSENSITIVE_ORDER.thenComparing(Comparator.naturalOrder());
 
@@ -38,9 +41,18 @@ record ArtemisInventory(ActiveMQServer server, EngineContext context, TopicBroke
     @Override
     public List<QueueFigures> queues() {
         return operator.queues()
-                .map(ArtemisInventory::figuresOf)
+                .flatMap(queue -> counted(queue).stream())
                 .sorted(Comparator.comparing(QueueFigures::name, BY_NAME))
                 .toList();
+    }
+
+    private static Optional<QueueFigures> counted(Queue queue) {
+        try {
+            return Optional.of(figuresOf(queue));
+        } catch (RuntimeException e) {
+            LOG.debug("Queue {} was not counted; it may just have been deleted", queue.getName(), e);
+            return Optional.empty();
+        }
     }
 
     private static QueueFigures figuresOf(Queue queue) {

@@ -13,7 +13,7 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /** Compares passwords with stored keys; Artemis asks for each message, and a hash takes milliseconds by intent. */
-final class PasswordCheck {
+public final class PasswordCheck {
     private static final int PROVED_MAX = 10_000;
     private static final int KEY_BYTES = 32;
 
@@ -21,14 +21,14 @@ final class PasswordCheck {
     /** By the stored hash, what tells the password that it was proved to be of. */
     private final ConcurrentMap<String, byte[]> proved = new ConcurrentHashMap<>();
 
-    PasswordCheck(SecureRandom random) {
+    public PasswordCheck(SecureRandom random) {
         var bytes = new byte[KEY_BYTES];
         random.nextBytes(bytes);
         processKey = new SecretKeySpec(bytes, "HmacSHA256");
     }
 
     /** In constant time for all passwords of one length. */
-    boolean isOf(String key, String password) {
+    public boolean isOf(String key, String password) {
         return HashedKey.isHashed(key)
                 ? isOfHash(key, password)
                 : MessageDigest.isEqual(key.getBytes(UTF_8), password.getBytes(UTF_8));

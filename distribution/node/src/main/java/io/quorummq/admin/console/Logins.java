@@ -1,15 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.admin.console;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.quorummq.core.Audit;
 import io.quorummq.core.OneLine;
+import io.quorummq.core.artemis.security.PasswordCheck;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.Credentials;
-import io.quorummq.core.credential.HashedKey;
 import io.quorummq.core.credential.Refusals;
-import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -29,6 +26,7 @@ public final class Logins {
     private final Duration lifetime;
     private final InstantSource clock;
     private final SecureRandom random;
+    private final PasswordCheck passwords;
     private final LoginThrottle throttle;
     private final Refusals refusals;
 
@@ -43,6 +41,7 @@ public final class Logins {
         this.lifetime = lifetime;
         this.clock = clock;
         this.random = random;
+        passwords = new PasswordCheck(random);
         throttle = new LoginThrottle(clock);
         refusals = new Refusals("Console login", clock);
     }
@@ -55,7 +54,8 @@ public final class Logins {
                     HttpStatus.TOO_MANY_REQUESTS_429, "Too many failed logins. Try again in a minute.");
         }
         var keys = credentials.find(user).map(Credential::keys).orElse(List.of());
-        var key = keys.stream().filter(stored -> isOf(stored, password)).findFirst();
+        var key =
+                keys.stream().filter(stored -> passwords.isOf(stored, password)).findFirst();
         if (key.isEmpty()) {
             refusals.add(user, address, () -> keys.isEmpty() ? "there is no such credential" : "the key is wrong");
             throw new ConsoleException(HttpStatus.UNAUTHORIZED_401, "The user or the key is wrong.");
@@ -67,12 +67,6 @@ public final class Logins {
         Audit.log(user, "login to the console from " + address);
         return sessions.begin(Session.of(token, user, key.get(), clock.instant().plus(lifetime)))
                 .thenApply(begun -> token);
-    }
-
-    private static boolean isOf(String key, String password) {
-        return HashedKey.of(key)
-                .map(hash -> hash.isOf(password))
-                .orElseGet(() -> MessageDigest.isEqual(password.getBytes(UTF_8), key.getBytes(UTF_8)));
     }
 
     /** The credential as it is now, so that a change of roles counts at once. */

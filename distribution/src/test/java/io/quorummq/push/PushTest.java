@@ -6,18 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorummq.cmqclient.CmqClient;
-import io.quorummq.cmqclient.CmqClientSettings;
-import io.quorummq.config.Port;
 import io.quorummq.queues.TestNode;
 import java.io.IOException;
-import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Random;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
@@ -38,12 +33,7 @@ final class PushTest {
     @BeforeAll
     void start(@TempDir Path directory) throws IOException {
         node = new TestNode(directory, xml -> xml.replace("${quorummq.push.allowed.networks:}", "127.0.0.1"));
-        cmq = new CmqClient(
-                URI.create("http://127.0.0.1:" + node.port(Port.CMQ)),
-                TestNode.CREDENTIAL,
-                CmqClientSettings.DEFAULT,
-                InstantSource.system(),
-                new Random());
+        cmq = node.cmq();
     }
 
     @AfterAll

@@ -6,19 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorummq.cmqclient.CmqClient;
-import io.quorummq.cmqclient.CmqClientSettings;
 import io.quorummq.cmqclient.ReceivedMessage;
-import io.quorummq.config.Port;
-import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,12 +22,7 @@ class RewindQueueTest {
     @Test
     void whatWasDeletedComesAgain(@TempDir Path directory) throws Exception {
         try (var node = new TestNode(directory, xml -> xml);
-                var cmq = new CmqClient(
-                        URI.create("http://127.0.0.1:" + node.port(Port.CMQ)),
-                        TestNode.CREDENTIAL,
-                        CmqClientSettings.DEFAULT,
-                        InstantSource.system(),
-                        new Random())) {
+                var cmq = node.cmq()) {
             cmq.createQueue("orders", Map.of("rewindSeconds", "600")).join();
             var before = Instant.now().getEpochSecond();
             cmq.batchSendMessage("orders", List.of("1", "2", "3"), Duration.ZERO)

@@ -35,6 +35,8 @@ public record ReplicationSettings(RaftSettings raft, long scrubBytesPerSecond, i
                         read.integer("kept-checkpoints", usual.keptCheckpoints(), 0, 1_000),
                         read.number("checkpoint-log-megabytes", usual.checkpointLogBytes() / MEGABYTE, 1, 16_384)
                                 * MEGABYTE)
+                .withFollowerLag(Duration.ofMillis(
+                        read.number("follower-lag-millis", usual.followerLag().toMillis(), 0, 200)))
                 .withCheckpointInterval(
                         read.seconds("checkpoint-interval-seconds", usual.checkpointInterval(), 1, 86_400));
         var scrub = read.number("scrub-megabytes-per-second", 4, 0, 10_000) * MEGABYTE;

@@ -32,20 +32,31 @@ final class ReplicationSettingsTest {
         assertThat(settings.scrubBytesPerSecond()).isEqualTo(4L << 20);
         assertThat(settings.rehearsals()).isEqualTo(3);
         assertThat(settings.port()).isEmpty();
+        assertThat(settings.raft().followerLag()).hasMillis(50);
     }
 
     @Test
     void everyKeyIsRead() {
         var settings = ReplicationSettings.of(
                 Map.of(
-                        "election-timeout-millis", "2000",
-                        "log-segment-megabytes", "16",
-                        "kept-checkpoints", "7",
-                        "checkpoint-log-megabytes", "512",
-                        "checkpoint-interval-seconds", "5",
-                        "scrub-megabytes-per-second", "0",
-                        "rehearsals", "0",
-                        "port", "7401"),
+                        "election-timeout-millis",
+                        "2000",
+                        "log-segment-megabytes",
+                        "16",
+                        "kept-checkpoints",
+                        "7",
+                        "checkpoint-log-megabytes",
+                        "512",
+                        "checkpoint-interval-seconds",
+                        "5",
+                        "scrub-megabytes-per-second",
+                        "0",
+                        "rehearsals",
+                        "0",
+                        "follower-lag-millis",
+                        "0",
+                        "port",
+                        "7401"),
                 HEAP);
 
         assertThat(settings.raft().electionTimeoutMin()).isEqualTo(Duration.ofSeconds(2));
@@ -57,6 +68,7 @@ final class ReplicationSettingsTest {
         assertThat(settings.raft().checkpointInterval()).isEqualTo(Duration.ofSeconds(5));
         assertThat(settings.scrubBytesPerSecond()).isZero();
         assertThat(settings.rehearsals()).isZero();
+        assertThat(settings.raft().followerLag()).isZero();
         assertThat(settings.port()).hasValue(7401);
     }
 

@@ -3,6 +3,7 @@ package io.quorummq.replication.consensus;
 
 import io.quorummq.replication.leadership.Ballot;
 import io.quorummq.replication.leadership.LogSink;
+import io.quorummq.replication.ratis.FollowerLag;
 import io.quorummq.replication.state.ReplicatedState.Outcome;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -44,10 +45,12 @@ final class GroupClient implements LogSink, Ballot {
     private final RaftGroupId group;
     private final Membership membership;
     private final Figures figures;
+    private final FollowerLag lag;
     private final LongSupplier nanoTicker;
     private final AtomicLong calls = new AtomicLong();
 
-    GroupClient(ClientId id, LastingParts lasting, RaftServer server, RaftServer.Division division) {
+    GroupClient(ClientId id, LastingParts lasting, RaftServer server, RaftServer.Division division, FollowerLag lag) {
+        this.lag = lag;
         this.id = id;
         this.server = server;
         this.division = division;
@@ -66,6 +69,7 @@ final class GroupClient implements LogSink, Ballot {
     @Override
     public CompletableFuture<Outcome> submit(ByteBuffer entry) {
         var begun = nanoTicker.getAsLong();
+
         return send(entry).thenApply(reply -> {
             var outcome = reply.getContent().equals(FileStateMachine.APPLIED.getContent())
                     ? Outcome.APPLIED
@@ -119,7 +123,9 @@ final class GroupClient implements LogSink, Ballot {
 
     @Override
     public CompletableFuture<Void> transfer(UUID member, Duration limit) {
-        return moveLeadership(Members.peerId(member), limit.toMillis());
+        var moved = moveLeadership(Members.peerId(member), limit.toMillis());
+        lag.suspendUntil(moved);
+        return moved;
     }
 
     @Override

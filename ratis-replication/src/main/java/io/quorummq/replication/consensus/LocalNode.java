@@ -4,6 +4,7 @@ package io.quorummq.replication.consensus;
 import io.quorummq.replication.identity.Member;
 import io.quorummq.replication.peer.PeerPort;
 import io.quorummq.replication.peer.Peers;
+import io.quorummq.replication.ratis.FollowerLag;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -41,18 +42,21 @@ public record LocalNode(
      * @param directory where Ratis keeps its own files
      * @param alone whether nobody else can be elected
      */
-    RaftServer server(RaftGroup group, StateMachine machine, Path directory, boolean alone) throws IOException {
+    RaftServer server(RaftGroup group, StateMachine machine, Path directory, boolean alone, FollowerLag lag)
+            throws IOException {
         // Ratis would end the process when a port is taken, and would do so on any uncaught exception of any thread
         ExitUtils.disableSystemExit();
         ExitUtils.setTerminateOnUncaughtException(false);
         var properties = settings.properties(directory, self.host(), self.port(), alone);
         RaftSettings.assertSafe(properties);
+        var parameters = port.raftParameters(self.id());
+        parameters.put(FollowerLag.class.getName(), lag, FollowerLag.class);
         return RaftServer.newBuilder()
                 .setServerId(Members.peerId(self.id()))
                 .setGroup(group)
                 .setStateMachineRegistry(id -> machine)
                 .setProperties(properties)
-                .setParameters(port.raftParameters(self.id()))
+                .setParameters(parameters)
                 .setOption(RaftStorage.StartupOption.RECOVER)
                 .build();
     }

@@ -30,6 +30,7 @@ import org.apache.ratis.util.TimeDuration;
  * @param keptCheckpoints how many checkpoints before the newest the log still reaches back to, for a follower that comes back soon
  * @param checkpointLogBytes log written since the last checkpoint that calls for another
  * @param checkpointInterval time after which any new entry calls for a checkpoint
+ * @param followerLag how long entries may gather for one follower while the others make the majority; zero: for none
  */
 public record RaftSettings(
         Duration electionTimeoutMin,
@@ -41,12 +42,14 @@ public record RaftSettings(
         int keptCheckpoints,
         long checkpointLogBytes,
         Duration checkpointInterval,
-        WritingLimits writing) {
+        WritingLimits writing,
+        Duration followerLag) {
 
     /** The largest entry Ratis takes, its own envelope included. */
     static final int LOG_ENTRY_BYTES_MAX = 4 << 20;
 
     private static final Duration NEW_MEMBER_SILENCE_MIN = Duration.ofSeconds(30);
+    private static final Duration FOLLOWER_LAG = Duration.ofMillis(50);
     private static final Duration FIRST_ALONE_MIN = Duration.ofMillis(10);
     private static final Duration FIRST_ALONE_MAX = Duration.ofMillis(20);
 
@@ -77,6 +80,32 @@ public record RaftSettings(
         }
     }
 
+    /** With the usual lag of the late follower. */
+    public RaftSettings(
+            Duration electionTimeoutMin,
+            Duration electionTimeoutMax,
+            Duration requestTimeout,
+            Duration stepDownWait,
+            long segmentBytes,
+            long preallocatedBytes,
+            int keptCheckpoints,
+            long checkpointLogBytes,
+            Duration checkpointInterval,
+            WritingLimits writing) {
+        this(
+                electionTimeoutMin,
+                electionTimeoutMax,
+                requestTimeout,
+                stepDownWait,
+                segmentBytes,
+                preallocatedBytes,
+                keptCheckpoints,
+                checkpointLogBytes,
+                checkpointInterval,
+                writing,
+                FOLLOWER_LAG);
+    }
+
     /** For a healthy machine and a local network. */
     public static RaftSettings defaults() {
         return new RaftSettings(
@@ -105,7 +134,8 @@ public record RaftSettings(
                 keptCheckpoints,
                 checkpointLogBytes,
                 checkpointInterval,
-                writing);
+                writing,
+                followerLag);
     }
 
     /** With other sizes of the log. */
@@ -120,7 +150,8 @@ public record RaftSettings(
                 kept,
                 checkpointBytes,
                 checkpointInterval,
-                writing);
+                writing,
+                followerLag);
     }
 
     /** With another time between checkpoints. */
@@ -135,7 +166,8 @@ public record RaftSettings(
                 keptCheckpoints,
                 checkpointLogBytes,
                 interval,
-                writing);
+                writing,
+                followerLag);
     }
 
     /** With other limits of the writer. */
@@ -150,7 +182,24 @@ public record RaftSettings(
                 keptCheckpoints,
                 checkpointLogBytes,
                 checkpointInterval,
-                limits);
+                limits,
+                followerLag);
+    }
+
+    /** With another lag of the late follower. */
+    public RaftSettings withFollowerLag(Duration lag) {
+        return new RaftSettings(
+                electionTimeoutMin,
+                electionTimeoutMax,
+                requestTimeout,
+                stepDownWait,
+                segmentBytes,
+                preallocatedBytes,
+                keptCheckpoints,
+                checkpointLogBytes,
+                checkpointInterval,
+                writing,
+                lag);
     }
 
     /** @param alone whether there is nobody to wait for before the first election */
@@ -188,7 +237,7 @@ public record RaftSettings(
         Log.Appender.setInstallSnapshotEnabled(p, false);
         Log.Appender.setWaitTimeMin(p, TimeDuration.ONE_MILLISECOND);
         // usually up to five seconds later, in which the next failure would find no majority
-        Log.Appender.setRetryPolicy(p, "1ms,10, 200ms,1000");
+        Log.Appender.setRetryPolicy(p, "1ms,3, 50ms,4, 200ms,1000");
         // LogPurge purges, since it may have to keep the log for others; Ratis itself never goes beyond what all
         // members have
         Log.setPurgeUptoSnapshotIndex(p, false);

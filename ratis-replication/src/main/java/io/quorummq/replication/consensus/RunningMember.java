@@ -12,6 +12,7 @@ import io.quorummq.replication.leadership.UnsoundLeader;
 import io.quorummq.replication.ratis.CloseTimeoutException;
 import io.quorummq.replication.ratis.Contact;
 import io.quorummq.replication.ratis.ElectionTimeouts;
+import io.quorummq.replication.ratis.FollowerLag;
 import io.quorummq.replication.ratis.ProcessPauses;
 import io.quorummq.replication.ratis.ServerClosing;
 import io.quorummq.replication.time.Timekeeping;
@@ -24,6 +25,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -92,11 +94,12 @@ final class RunningMember {
         var group = RaftGroup.valueOf(RaftGroupId.valueOf(lasting.shard().groupId()), Members.peers(contents.first()));
         var last = contents.last();
         var alone = last.size() == 1 && last.get(0).id().equals(node.self().id());
-        server = node.server(group, machine, lasting.directory().raft(), alone);
+        var lag = new FollowerLag(node.settings().followerLag(), ticker);
+        server = node.server(group, machine, lasting.directory().raft(), alone, lag);
         division = server.getDivision(group.getGroupId());
         timeouts = ElectionTimeouts.install(shard, division, ticker);
         pauses = new ProcessPauses(server, timeouts);
-        client = new GroupClient(writer, lasting, server, division);
+        client = new GroupClient(writer, lasting, server, division, lag);
         membership = client.membership();
         time = timekeeping();
         leaderRole = newLeaderRole();
@@ -151,6 +154,12 @@ final class RunningMember {
         lasting.snapshots().offer(installation);
         lasting.leaderWatch().watchFor(new FollowingNode(server, division, membership));
         Unattended.every(ticks, TICK, this::tick);
+        // Ratis describes the last request when a leader's connection breaks; the first description takes a tenth of a
+        // second
+        if (membership.members().size() > 1) {
+            lookups.execute(
+                    () -> LOG.trace("{}", RaftPeerProto.getDefaultInstance().toString()));
+        }
         var moved = MovedMembers.of(server);
         Unattended.every(lookups, LOOKUP_PERIOD, () -> moved.look(membership.members()));
     }

@@ -26,9 +26,12 @@ public record PeerPort(PeerServices services, @Nullable TlsFiles tls) {
      */
     public Parameters raftParameters(UUID self) throws IOException {
         var parameters = new Parameters();
+        var links = new Links(tls);
+        parameters.put(Links.class.getName(), links, Links.class);
         GrpcConfigKeys.Server.setServicesCustomizer(
                 parameters,
                 (builder, types) -> withServices(builder)
+                        .protocolNegotiator(links.acceptor())
                         .intercept(new AddresseeCheck(self))
                         .callExecutor(new TakenAtOnce()));
         if (tls != null) {

@@ -21,8 +21,11 @@ final class TakenAtOnce implements ServerCallExecutorSupplier {
             RaftServerProtocolServiceGrpc.getAppendEntriesMethod().getFullMethodName();
     private static final String CALL = PeerProtocol.CALL.getFullMethodName();
 
-    private final Executor entries =
-            new WhileQuick(Executors.newCachedThreadPool(new DaemonThreads("slow-entries")), System::nanoTime);
+    private final Executor entries = forEntries();
+
+    static Executor forEntries() {
+        return new WhileQuick(Executors.newCachedThreadPool(new DaemonThreads("slow-entries")), System::nanoTime);
+    }
 
     @Override
     public <Q, A> @Nullable Executor getExecutor(ServerCall<Q, A> call, Metadata headers) {

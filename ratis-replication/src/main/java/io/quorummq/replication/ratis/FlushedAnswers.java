@@ -42,12 +42,22 @@ final class FlushedAnswers {
     private Object call(Method method, Object[] arguments) throws Throwable {
         if (method.getName().equals(APPEND)) {
             var request = (AppendEntriesRequestProto) arguments[0];
-            return server.appendEntriesAsync(request).thenCompose(reply -> whenFlushed(request, reply));
+            return append(request).thenCompose(reply -> whenFlushed(request, reply));
         }
         try {
             return method.invoke(server, arguments);
         } catch (InvocationTargetException e) {
             throw e.getCause();
+        }
+    }
+
+    /** Ratis takes entries from one thread at a time, and those of a connection that was given up may still be coming. */
+    private CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) throws IOException {
+        if (request.getEntriesCount() == 0) {
+            return server.appendEntriesAsync(request);
+        }
+        synchronized (this) {
+            return server.appendEntriesAsync(request);
         }
     }
 

@@ -1,12 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.ratis;
 
+import io.quorummq.replication.peer.Links;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcFactory;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.apache.ratis.grpc.server.GrpcServices;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.rpc.RpcFactory;
 import org.apache.ratis.rpc.RpcType;
 import org.apache.ratis.server.RaftServer;
@@ -14,10 +18,13 @@ import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
+import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.apache.ratis.util.AwaitForSignal;
+import org.apache.ratis.util.LifeCycle;
 
 /**
- * Ratis' gRPC, with five changes. The thread that sends to a follower wakes only when there is something to send. An acknowledgement
+ * Ratis' gRPC, with six changes. A follower with which all is well gets its entries by a {@link FollowerLink}.
+ * The thread that sends to a follower wakes only when there is something to send. An acknowledgement
  * waits for the follower's disk ({@link FlushedAnswers}). A follower that waits for an installation is told so a few times a second;
  * Ratis 3.3.0 tells it as often as its answers come back, hundreds of times a second for as long as the installation takes. A follower
  * whose files end where the log begins needs no installation. And one that has another node's files is given the log behind them,
@@ -38,18 +45,34 @@ public final class PacedGrpc implements RpcType {
     }
 
     private static final class Factory extends GrpcFactory {
+        private final Parameters parameters;
+
         Factory(Parameters parameters) {
             super(parameters);
+            this.parameters = parameters;
         }
 
         @Override
         public GrpcServices newRaftServerRpc(RaftServer server) {
-            return super.newRaftServerRpc(FlushedAnswers.of(server));
+            var flushed = FlushedAnswers.of(server);
+            Links.of(parameters).serve(frame -> flushed.appendEntriesAsync(requestTo(server, frame)));
+            return super.newRaftServerRpc(flushed);
+        }
+
+        private static AppendEntriesRequestProto requestTo(RaftServer server, byte[] frame) throws IOException {
+            var in = UnsafeByteOperations.unsafeWrap(frame).newCodedInput();
+            in.enableAliasing(true);
+            var request = AppendEntriesRequestProto.parseFrom(in);
+            // else this node would answer for a lost member that had its address
+            if (!request.getServerRequest().getReplyId().equals(server.getId().toByteString())) {
+                throw new IOException("entries for another member than " + server.getId());
+            }
+            return request;
         }
 
         @Override
         public LogAppender newLogAppender(RaftServer.Division server, LeaderState state, FollowerInfo follower) {
-            return new Appender(server, state, follower);
+            return new Appender(server, state, follower, parameters);
         }
     }
 
@@ -64,17 +87,42 @@ public final class PacedGrpc implements RpcType {
             }
         };
 
-        private final AwaitForSignal something = new SomethingToSend(this);
+        private final FollowerLink link;
+        private final AwaitForSignal something;
 
         private volatile boolean askedForNewest;
 
         private final int followersWaitMillisMin;
 
-        Appender(RaftServer.Division server, LeaderState state, FollowerInfo follower) {
+        Appender(RaftServer.Division server, LeaderState state, FollowerInfo follower, Parameters parameters) {
             super(server, state, follower);
+            link = new FollowerLink(
+                    this, Links.of(parameters), parameters.getNonNull(FollowerLag.class.getName(), FollowerLag.class));
+            something = new SomethingToSend(this, link);
             followersWaitMillisMin = RaftServerConfigKeys.Rpc.timeoutMin(
                             server.getRaftServer().getProperties())
                     .toIntExact(TimeUnit.MILLISECONDS);
+        }
+
+        @Override
+        public void notifyLogAppender() {
+            if (!link.appended()) {
+                super.notifyLogAppender();
+            }
+        }
+
+        /** Ratis alone can take back that wish, which only the ways of reading that are not used here have. */
+        @Override
+        public void triggerHeartbeat() {
+            super.triggerHeartbeat();
+            link.close();
+        }
+
+        @Override
+        public CompletableFuture<LifeCycle.State> stopAsync() {
+            var stopped = super.stopAsync();
+            link.close();
+            return stopped;
         }
 
         /** As often as it was configured: the follower need not wait as long as this leader does at the moment. */
@@ -140,11 +188,13 @@ public final class PacedGrpc implements RpcType {
      */
     private static final class SomethingToSend extends AwaitForSignal {
         private final LogAppender appender;
+        private final FollowerLink link;
         private final Semaphore signals = new Semaphore(0);
 
-        SomethingToSend(LogAppender appender) {
+        SomethingToSend(LogAppender appender, FollowerLink link) {
             super("waiting for something to send");
             this.appender = appender;
+            this.link = link;
         }
 
         @Override
@@ -156,7 +206,17 @@ public final class PacedGrpc implements RpcType {
 
         @Override
         public boolean await(long time, TimeUnit unit) throws InterruptedException {
-            var signalled = signals.tryAcquire(time, unit);
+            var begun = System.nanoTime();
+            if (link.takeTurn()) {
+                // else Ratis would send nothing, and the next turn would begin at once
+                return appender.shouldSendAppendEntries()
+                        || awaitSignal(TimeUnit.MILLISECONDS.toNanos(appender.getHeartbeatWaitTimeMs()));
+            }
+            return awaitSignal(unit.toNanos(time) - (System.nanoTime() - begun));
+        }
+
+        private boolean awaitSignal(long nanos) throws InterruptedException {
+            var signalled = signals.tryAcquire(nanos, TimeUnit.NANOSECONDS);
             signals.drainPermits();
             return signalled;
         }

@@ -37,7 +37,7 @@ final class RaftSettingsTest {
                         Map.entry("raft.server.log.purge.gap", "1"),
                         Map.entry("raft.server.log.appender.install.snapshot.enabled", "false"),
                         Map.entry("raft.server.log.appender.wait-time.min", "1ms"),
-                        Map.entry("raft.server.log.appender.retry.policy", "1ms,10, 200ms,1000"),
+                        Map.entry("raft.server.log.appender.retry.policy", "1ms,3, 50ms,4, 200ms,1000"),
                         Map.entry("raft.server.retrycache.expirytime", "5s"),
                         Map.entry("raft.server.snapshot.auto.trigger.enabled", "false"),
                         Map.entry("raft.grpc.server.host", "127.0.0.1"),

@@ -1,0 +1,116 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.replication.peer;
+
+import java.io.BufferedInputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.SSLSocketFactory;
+import org.apache.ratis.thirdparty.com.google.protobuf.CodedOutputStream;
+import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The caller's end of one of the {@link Links}: one thread at a time sends, one receives, any closes. */
+public final class Link implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Link.class);
+    private static final int CONNECT_MILLIS_MAX = 10_000;
+
+    private final NodeAddress address;
+    private final @Nullable SSLSocketFactory tls;
+    private final Socket socket = new Socket(Proxy.NO_PROXY);
+    private DataInputStream in = new DataInputStream(InputStream.nullInputStream());
+    private OutputStream out = OutputStream.nullOutputStream();
+    private byte[] frame = new byte[0];
+    private int bufferedBytesMax;
+
+    Link(NodeAddress address, @Nullable SSLSocketFactory tls) {
+        this.address = address;
+        this.tls = tls;
+    }
+
+    /**
+     * Returns when frames can be sent.
+     *
+     * @param silenceMax after which {@link #receive} fails
+     * @throws IOException also if the other node is of a version that knows no links
+     */
+    public void connect(Duration silenceMax) throws IOException {
+        socket.setTcpNoDelay(true);
+        socket.setSoTimeout(CONNECT_MILLIS_MAX);
+        socket.connect(new InetSocketAddress(address.host(), address.port()), CONNECT_MILLIS_MAX);
+        new DataOutputStream(socket.getOutputStream()).writeLong(Links.GREETING);
+        if (new DataInputStream(socket.getInputStream()).readLong() != Links.GREETING) {
+            throw new IOException(address + " knows no links");
+        }
+        var spoken = tls == null ? socket : secured(tls);
+        socket.setSoTimeout(Math.toIntExact(silenceMax.toMillis()));
+        in = new DataInputStream(new BufferedInputStream(spoken.getInputStream()));
+        out = spoken.getOutputStream();
+    }
+
+    private Socket secured(SSLSocketFactory factory) throws IOException {
+        var secure = (SSLSocket) factory.createSocket(socket, address.host(), address.port(), true);
+        var parameters = secure.getSSLParameters();
+        parameters.setEndpointIdentificationAlgorithm("HTTPS");
+        secure.setSSLParameters(parameters);
+        secure.startHandshake();
+        return secure;
+    }
+
+    /** Whether so many bytes are sent without waiting for the other node, if that has read all before them. */
+    public boolean buffers(int bytes) throws IOException {
+        if (bytes > bufferedBytesMax) {
+            // it grows with use; the other half is for the system's bookkeeping, and for TLS
+            bufferedBytesMax = socket.getSendBufferSize() / 2;
+        }
+        return bytes <= bufferedBytesMax;
+    }
+
+    /** Waits while the other node does not read, until this link is closed. */
+    public void send(MessageLite message) throws IOException {
+        var size = message.getSerializedSize();
+        if (frame.length < Integer.BYTES + size) {
+            frame = new byte[Integer.BYTES + size];
+        }
+        ByteBuffer.wrap(frame).putInt(size);
+        message.writeTo(CodedOutputStream.newInstance(frame, Integer.BYTES, size));
+        out.write(frame, 0, Integer.BYTES + size);
+    }
+
+    public byte[] receive() throws IOException {
+        var received = room(in.readInt());
+        in.readFully(received);
+        return received;
+    }
+
+    static byte[] room(int frameBytes) throws IOException {
+        if (frameBytes < 0 || frameBytes > Links.FRAME_BYTES_MAX) {
+            throw new IOException("a frame of " + frameBytes + " bytes; allowed: " + Links.FRAME_BYTES_MAX);
+        }
+        return new byte[frameBytes];
+    }
+
+    public boolean isClosed() {
+        return socket.isClosed();
+    }
+
+    /** Without TLS' farewell, which could wait for the other node. */
+    @Override
+    public void close() {
+        try {
+            socket.close();
+        } catch (IOException e) {
+            LOG.debug("The link to {} did not close", address, e);
+        }
+    }
+}

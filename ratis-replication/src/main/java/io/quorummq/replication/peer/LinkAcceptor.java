@@ -1,0 +1,96 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.replication.peer;
+
+import java.util.List;
+import org.apache.ratis.thirdparty.io.grpc.netty.GrpcHttp2ConnectionHandler;
+import org.apache.ratis.thirdparty.io.grpc.netty.InternalProtocolNegotiator.ProtocolNegotiator;
+import org.apache.ratis.thirdparty.io.grpc.netty.InternalProtocolNegotiators;
+import org.apache.ratis.thirdparty.io.grpc.netty.ProtocolNegotiationEvent;
+import org.apache.ratis.thirdparty.io.netty.buffer.ByteBuf;
+import org.apache.ratis.thirdparty.io.netty.buffer.Unpooled;
+import org.apache.ratis.thirdparty.io.netty.channel.ChannelFutureListener;
+import org.apache.ratis.thirdparty.io.netty.channel.ChannelHandler;
+import org.apache.ratis.thirdparty.io.netty.channel.ChannelHandlerContext;
+import org.apache.ratis.thirdparty.io.netty.handler.codec.ByteToMessageDecoder;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
+import org.apache.ratis.thirdparty.io.netty.handler.timeout.ReadTimeoutHandler;
+import org.apache.ratis.thirdparty.io.netty.util.AsciiString;
+import org.jspecify.annotations.Nullable;
+
+/** Tells {@link Links} from the connections of gRPC by their first bytes, and takes them out of its hands. */
+final class LinkAcceptor implements ProtocolNegotiator {
+    private final @Nullable SslContext tls;
+    private final Links.Service service;
+    private final ProtocolNegotiator grpc;
+
+    LinkAcceptor(@Nullable SslContext tls, Links.Service service) {
+        this.tls = tls;
+        this.service = service;
+        grpc = tls == null ? InternalProtocolNegotiators.serverPlaintext() : InternalProtocolNegotiators.serverTls(tls);
+    }
+
+    @Override
+    public AsciiString scheme() {
+        return grpc.scheme();
+    }
+
+    @Override
+    public ChannelHandler newHandler(GrpcHttp2ConnectionHandler http2) {
+        return new FirstBytes(http2);
+    }
+
+    @Override
+    public void close() {
+        grpc.close();
+    }
+
+    private final class FirstBytes extends ByteToMessageDecoder {
+        private final GrpcHttp2ConnectionHandler http2;
+        private @Nullable ProtocolNegotiationEvent begin;
+
+        FirstBytes(GrpcHttp2ConnectionHandler http2) {
+            this.http2 = http2;
+        }
+
+        @Override
+        public void userEventTriggered(ChannelHandlerContext context, Object event) throws Exception {
+            if (event instanceof ProtocolNegotiationEvent negotiation) {
+                begin = negotiation;
+            } else {
+                super.userEventTriggered(context, event);
+            }
+        }
+
+        @Override
+        protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
+            if (in.readableBytes() < Long.BYTES) {
+                return;
+            }
+            if (in.getLong(in.readerIndex()) == Links.GREETING) {
+                in.skipBytes(Long.BYTES);
+                accept(context);
+            } else {
+                context.pipeline().addAfter(context.name(), null, grpc.newHandler(http2));
+                context.fireUserEventTriggered(begin);
+            }
+            context.pipeline().remove(this);
+        }
+
+        @SuppressWarnings("FutureReturnValueIgnored") // a caller that is not greeted goes
+        private void accept(ChannelHandlerContext context) {
+            var pipeline = context.pipeline();
+            // gRPC's, which would end the link for not having become HTTP/2 in time
+            pipeline.removeLast();
+            context.writeAndFlush(Unpooled.copyLong(Links.GREETING));
+            if (tls != null) {
+                pipeline.addLast(tls.newHandler(context.alloc()));
+            }
+            pipeline.addLast(new ReadTimeoutHandler(AcceptedLink.SILENCE_SECONDS_MAX), new AcceptedLink(service));
+            var link = context.channel();
+            var portClosed = link.parent().closeFuture();
+            ChannelFutureListener closing = closed -> link.close();
+            portClosed.addListener(closing);
+            link.closeFuture().addListener(closed -> portClosed.removeListener(closing));
+        }
+    }
+}

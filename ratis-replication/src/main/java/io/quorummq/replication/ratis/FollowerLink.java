@@ -1,0 +1,154 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.replication.ratis;
+
+import io.quorummq.core.thread.DaemonThreads;
+import io.quorummq.replication.peer.Link;
+import io.quorummq.replication.peer.Links;
+import io.quorummq.replication.peer.NodeAddress;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.leader.LogAppenderBase;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a {@link Link} to a follower for as long as all is well with it, and reads its answers. Everything else is left to Ratis and gRPC:
+ * finding where the logs meet, installations, new members, and nodes that know no links.
+ */
+final class FollowerLink {
+    private static final Logger LOG = LoggerFactory.getLogger(FollowerLink.class);
+
+    /** Then Ratis sends one request, so that no firewall takes its connections for abandoned. */
+    private static final Duration TURN = Duration.ofSeconds(30);
+
+    private static final long RETRY_NANOS_MIN = TimeUnit.SECONDS.toNanos(1);
+    private static final long RETRY_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
+
+    private final LogAppenderBase appender;
+    private final FollowerInfo follower;
+    private final Links links;
+    private final FollowerLag lag;
+    private volatile @Nullable Link link;
+    private volatile boolean isConnected;
+    private volatile @Nullable LinkSender sender;
+    private long retryNanos = RETRY_NANOS_MIN;
+    private long triedAt = System.nanoTime();
+
+    FollowerLink(LogAppenderBase appender, Links links, FollowerLag lag) {
+        this.appender = appender;
+        this.links = links;
+        this.lag = lag;
+        follower = appender.getFollower();
+    }
+
+    /** On the appender's thread, between two requests of Ratis: sends in its place for a while if it can, and answers whether it did. */
+    boolean takeTurn() throws InterruptedException {
+        if (!isWell()) {
+            return false;
+        }
+        var open = link;
+        if (open == null) {
+            connectIfDue();
+            return false;
+        }
+        if (!isConnected || open.isClosed() || !awaitAnswers()) {
+            return false;
+        }
+        retryNanos = RETRY_NANOS_MIN;
+        var turn = new LinkSender(appender, open, lag);
+        sender = turn;
+        try {
+            turn.run(TURN);
+        } finally {
+            sender = null;
+        }
+        return true;
+    }
+
+    /** The log may have grown; answers whether that is seen to. */
+    boolean appended() {
+        var turn = sender;
+        if (turn != null) {
+            turn.appended();
+        }
+        return turn != null;
+    }
+
+    void close() {
+        var open = link;
+        if (open != null) {
+            open.close();
+        }
+    }
+
+    private boolean isWell() {
+        return appender.isRunning()
+                && follower.getMatchIndex() >= 0
+                && follower.getLastRpcResponseTime().elapsedTimeMs()
+                        < appender.getServer().properties().minRpcTimeoutMs()
+                && !appender.getLeaderState().isFollowerBootstrapping(follower);
+    }
+
+    /** What goes over the link must not overtake what Ratis has sent. */
+    private boolean awaitAnswers() {
+        while (follower.getNextIndex() != follower.getMatchIndex() + 1) {
+            if (!appender.isRunning() || !appender.hasPendingDataRequests() || appender.getHeartbeatWaitTimeMs() <= 0) {
+                return false;
+            }
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
+        }
+        return true;
+    }
+
+    private void connectIfDue() {
+        var now = System.nanoTime();
+        if (now - triedAt < retryNanos) {
+            return;
+        }
+        triedAt = now;
+        retryNanos = Math.min(2 * retryNanos, RETRY_NANOS_MAX);
+        var made = links.to(NodeAddress.of(follower.getPeer().getAddress()));
+        link = made;
+        new DaemonThreads("link-answers").newThread(() -> read(made)).start();
+    }
+
+    private void read(Link from) {
+        try (from) {
+            from.connect(Duration.ofMillis(appender.getServer().properties().maxRpcTimeoutMs()));
+            isConnected = true;
+            while (appender.isRunning()) {
+                hear(AppendEntriesReplyProto.parseFrom(from.receive()));
+            }
+        } catch (IOException | RuntimeException e) {
+            LOG.debug("The link to {} has ended", follower.getName(), e);
+        } finally {
+            isConnected = false;
+            link = null;
+            var turn = sender;
+            if (turn != null) {
+                turn.wake();
+            }
+        }
+    }
+
+    private void hear(AppendEntriesReplyProto reply) throws IOException {
+        if (reply.getResult() == AppendResult.NOT_LEADER) {
+            appender.onFollowerTerm(reply.getTerm());
+        }
+        if (reply.getResult() != AppendResult.SUCCESS) {
+            throw new IOException("it has answered " + reply.getResult());
+        }
+        follower.updateLastRpcResponseTime();
+        follower.updateCommitIndex(reply.getFollowerCommit());
+        var turn = sender;
+        if (turn != null && !reply.getIsHearbeat()) {
+            turn.acknowledged(reply.getMatchIndex());
+        }
+    }
+}

@@ -1,0 +1,127 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.replication.peer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorummq.replication.FreePort;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.SocketTimeoutException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.thirdparty.com.google.protobuf.BytesValue;
+import org.apache.ratis.thirdparty.io.grpc.Server;
+import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@Timeout(120)
+final class LinksTest {
+    private static final Duration SILENCE = Duration.ofSeconds(60);
+    private static final BytesValue SMALL = BytesValue.of(ByteString.copyFromUtf8("small"));
+
+    @TempDir
+    Path directory;
+
+    private final NodeAddress address = new NodeAddress("127.0.0.1", FreePort.next());
+    private final AtomicInteger served = new AtomicInteger();
+    private Server server;
+
+    @AfterEach
+    void stop() {
+        if (server != null) {
+            server.shutdownNow();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void framesOfAnySizeAreAnsweredUntilThePortCloses(boolean isTls) throws Exception {
+        var tls = isTls ? new Authority().filesIn(directory) : null;
+        echo(tls);
+        try (var link = new Links(tls).to(address)) {
+            link.connect(SILENCE);
+            for (var message : List.of(SMALL, BytesValue.of(ByteString.copyFromUtf8("large".repeat(500_000))), SMALL)) {
+                link.send(message);
+                assertThat(BytesValue.parseFrom(link.receive())).isEqualTo(message);
+            }
+
+            server.shutdownNow();
+
+            assertThatThrownBy(link::receive)
+                    .isInstanceOf(IOException.class)
+                    .isNotInstanceOf(SocketTimeoutException.class);
+            assertThat(server.awaitTermination(60, TimeUnit.SECONDS)).isTrue();
+        }
+    }
+
+    @Test
+    void whoHasNoCertificateOfTheClusterIsNotServed() throws Exception {
+        var own = new Authority().filesIn(directory.resolve("own"));
+        var stranger = new Authority().filesIn(directory.resolve("stranger"));
+        // it trusts the node, so that the refusal is the node's
+        Files.copy(
+                own.directory().resolve(TlsFiles.AUTHORITY),
+                stranger.directory().resolve(TlsFiles.AUTHORITY),
+                StandardCopyOption.REPLACE_EXISTING);
+        echo(own);
+
+        assertRefused(new Links(stranger), SMALL);
+        assertRefused(new Links(null), SMALL);
+    }
+
+    @Test
+    void aFrameThatIsTooLargeEndsTheLink() throws Exception {
+        echo(null);
+
+        assertRefused(new Links(null), BytesValue.of(ByteString.copyFrom(new byte[Links.FRAME_BYTES_MAX])));
+    }
+
+    @Test
+    void aPortThatKnowsGrpcAloneIsToldApart() throws Exception {
+        server = builder().build().start();
+
+        try (var link = new Links(null).to(address)) {
+            assertThatThrownBy(() -> link.connect(SILENCE)).isInstanceOf(IOException.class);
+        }
+    }
+
+    private void assertRefused(Links caller, BytesValue message) {
+        try (var link = caller.to(address)) {
+            assertThatThrownBy(() -> {
+                        link.connect(SILENCE);
+                        link.send(message);
+                        link.receive();
+                    })
+                    .isInstanceOf(IOException.class)
+                    .isNotInstanceOf(SocketTimeoutException.class);
+        }
+        assertThat(served).hasValue(0);
+    }
+
+    private void echo(@Nullable TlsFiles tls) throws IOException {
+        var links = new Links(tls);
+        links.serve(frame -> {
+            served.incrementAndGet();
+            return CompletableFuture.completedFuture(BytesValue.parseFrom(frame));
+        });
+        server = builder().protocolNegotiator(links.acceptor()).build().start();
+    }
+
+    private NettyServerBuilder builder() {
+        return NettyServerBuilder.forAddress(new InetSocketAddress(address.host(), address.port()));
+    }
+}

@@ -1,0 +1,104 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.replication.ratis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+final class FollowerLagTest {
+    private static final long MILLI = 1_000_000;
+
+    private long now;
+    private int wakes;
+    private FollowerLag lag = new FollowerLag(Duration.ofMillis(50), () -> now);
+    private FollowerLag.Follower near = lag.join(() -> {});
+    private FollowerLag.Follower far = lag.join(() -> wakes++);
+
+    @Test
+    void theSlowerOneIsLateForNoLongerThanTheLag() {
+        trial(near, far, 1, 3);
+        assertThat(near.holdNanos()).isZero();
+
+        far.sent();
+        now += 49 * MILLI;
+        assertThat(far.holdNanos()).isEqualTo(MILLI);
+        now += MILLI;
+        assertThat(far.holdNanos()).isZero();
+    }
+
+    @Test
+    void whenThePromptOneIsSlowTheOtherGetsAllAtOnceAndTheyChangePlaces() {
+        trial(near, far, 1, 3);
+        near.sent();
+        now += 10 * MILLI;
+        assertThat(far.holdNanos()).isZero();
+
+        near.answered(3);
+        trial(far, near, 1, 3);
+
+        assertThat(far.holdNanos()).isZero();
+        assertThat(near.holdNanos()).isPositive();
+    }
+
+    @Test
+    void whenThePromptOneGoesTheOtherIsWokenAndStaysPrompt() {
+        trial(near, far, 1, 3);
+
+        near.leave();
+        trial(far, far, 1, 3);
+
+        assertThat(wakes).isEqualTo(1);
+        assertThat(far.holdNanos()).isZero();
+    }
+
+    @Test
+    void noneIsLateDuringAHandOver() {
+        var handOver = new CompletableFuture<Void>();
+        lag.suspendUntil(handOver);
+        trial(near, far, 1, 3);
+        assertThat(far.holdNanos()).isZero();
+
+        handOver.cancel(false);
+        trial(near, far, 1, 3);
+        assertThat(far.holdNanos()).isPositive();
+    }
+
+    @Test
+    void noneIsLateWhileAMemberIsMissing() {
+        trial(near, far, 1, 4);
+
+        assertThat(far.holdNanos()).isZero();
+    }
+
+    @Test
+    void oneThatIsSlowAnywayIsNotHeldBack() {
+        trial(near, far, 60, 3);
+        far.sent();
+
+        assertThat(far.holdNanos()).isZero();
+    }
+
+    @Test
+    void aLagOfZeroTurnsItOff() {
+        lag = new FollowerLag(Duration.ZERO, () -> now);
+        near = lag.join(() -> {});
+        far = lag.join(() -> {});
+
+        trial(near, far, 1, 3);
+
+        assertThat(far.holdNanos()).isZero();
+    }
+
+    private void trial(FollowerLag.Follower first, FollowerLag.Follower second, int millisBetween, int voters) {
+        for (var i = 0; i < FollowerLag.TRIAL_ANSWERS; i++) {
+            first.sent();
+            second.sent();
+            now += MILLI;
+            first.answered(voters);
+            now += millisBetween * MILLI;
+            second.answered(voters);
+        }
+    }
+}

@@ -2,6 +2,7 @@
 package io.quorummq.replication.consensus;
 
 import io.quorummq.replication.leadership.Lag;
+import io.quorummq.replication.ratis.FsyncTimes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -13,7 +14,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAccumulator;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
-import org.apache.ratis.metrics.impl.DefaultTimekeeperImpl;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog;
@@ -40,10 +40,6 @@ final class Figures {
     private final AtomicLong checkpointLast = new AtomicLong(-1);
     private volatile long checkpointEnded;
     private volatile boolean checkpointed;
-
-    private record Fsyncs(long count, long mean, long p99, long max) {
-        private static final Fsyncs NONE = new Fsyncs(0, -1, -1, -1);
-    }
 
     Figures(String shard, Path logDirectory, LongSupplier nanoTicker) {
         this.shard = shard;
@@ -80,7 +76,7 @@ final class Figures {
     }
 
     ReplicationFigures closed() {
-        return figures("closed", 0, Fsyncs.NONE, List.of());
+        return figures("closed", 0, FsyncTimes.Summary.NONE, List.of());
     }
 
     ReplicationFigures of(RaftServer.Division division) {
@@ -92,7 +88,7 @@ final class Figures {
                 lags(division));
     }
 
-    private ReplicationFigures figures(String role, long term, Fsyncs fsyncs, List<Lag> lags) {
+    private ReplicationFigures figures(String role, long term, FsyncTimes.Summary fsyncs, List<Lag> lags) {
         return new ReplicationFigures(
                 shard,
                 role,
@@ -104,10 +100,10 @@ final class Figures {
                 commits.sum(),
                 commitNanos.sum(),
                 commitNanosMax.get(),
-                fsyncs.count,
-                fsyncs.mean,
-                fsyncs.p99,
-                fsyncs.max,
+                fsyncs.count(),
+                fsyncs.mean(),
+                fsyncs.p99(),
+                fsyncs.max(),
                 lags,
                 checkpoints.sum(),
                 checkpointed ? nanoTicker.getAsLong() - checkpointEnded : -1,
@@ -115,14 +111,12 @@ final class Figures {
                 logBytes());
     }
 
-    private static Fsyncs fsyncs(RaftServer.Division division) {
+    private static FsyncTimes.Summary fsyncs(RaftServer.Division division) {
         if (division.getRaftLog() instanceof SegmentedRaftLog log
-                && log.getRaftLogMetrics().getSyncTimer() instanceof DefaultTimekeeperImpl timekeeper) {
-            var timer = timekeeper.getTimer();
-            var last = timer.getSnapshot();
-            return new Fsyncs(timer.getCount(), (long) last.getMean(), (long) last.get99thPercentile(), last.getMax());
+                && log.getRaftLogMetrics().getSyncTimer() instanceof FsyncTimes times) {
+            return times.summary();
         }
-        return Fsyncs.NONE;
+        return FsyncTimes.Summary.NONE;
     }
 
     /** Ratis answers matches and names in two calls, both in the order of its senders; a change between the two shows in the sizes. */

@@ -129,7 +129,7 @@ final class FileStateMachine extends BaseStateMachine {
         var data = entry.getStateMachineLogEntry().getLogData();
         Message reply;
         try {
-            reply = apply(entry.getIndex(), entry.getTerm(), data.asReadOnlyByteBuffer());
+            reply = apply(entry.getIndex(), entry.getTerm(), EntryBytes.of(data));
             recovery.applied(entry.getIndex(), entry.getTerm());
         } catch (IOException | RuntimeException | Error e) {
             throw applyFailed(entry.getIndex(), entry.getTerm(), e);

@@ -24,6 +24,12 @@ final class LocalStorage implements Storage {
                         server.getScheduledPool(),
                         server.getIOExecutorFactory(),
                         engine.onCriticalError()) {
+                    /** Artemis' own files would keep it in a buffer until something else is synced. */
+                    @Override
+                    public void asyncCommit(long transaction) throws Exception {
+                        commit(transaction);
+                    }
+
                     /** Returns when it is on the disk, as every storage has to. */
                     @Override
                     public void commitBindings(long transaction) throws Exception {

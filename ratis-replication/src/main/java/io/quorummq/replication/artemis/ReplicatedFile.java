@@ -153,7 +153,7 @@ final class ReplicatedFile implements SequentialFile {
     @Override
     public void writeDirect(ByteBuffer bytes, boolean sync, IOCallback callback) {
         try {
-            put(bytes, new Confirmation(callback));
+            put(bytes, new Confirmation(callback, sync || !directory.isMessageJournal()));
         } catch (IOException e) {
             directory.onIOError(e, name);
             Confirmation.fail(callback, e);
@@ -251,8 +251,16 @@ final class ReplicatedFile implements SequentialFile {
         }
     }
 
+    /**
+     * Artemis asks an open file of a journal only to load it, and then looks for a record at each byte: not through megabytes of zeros
+     * while all wait for the next leader.
+     */
     @Override
     public synchronized long size() {
+        if (file != null && directory.isJournal()) {
+            return file.usedLength();
+        }
+
         return file != null
                 ? file.length()
                 : directory.find(name).map(LeaderFile::length).orElse(0L);
@@ -321,7 +329,8 @@ final class ReplicatedFile implements SequentialFile {
     }
 
     /** Tells Artemis what became of a write. */
-    private record Confirmation(IOCallback callback) implements LogCallback {
+    private record Confirmation(IOCallback callback, boolean isAwaited) implements LogCallback {
+
         @Override
         public void committed() {
             callback.done();

@@ -59,6 +59,15 @@ final class ReplicatedFiles implements SequentialFileFactory {
         return files.findOrCreate(name(file));
     }
 
+    /** There Artemis says of each record whether somebody waits for it. */
+    boolean isMessageJournal() {
+        return directory.equals(ReplicatedJournals.MESSAGES);
+    }
+
+    boolean isJournal() {
+        return isMessageJournal() || directory.equals(ReplicatedJournals.BINDINGS);
+    }
+
     Writing writing() {
         return writing;
     }

@@ -19,7 +19,7 @@ import org.apache.activemq.artemis.core.server.files.FileStoreMonitor;
 /** Artemis' journals and large messages in replicated files. */
 final class ReplicatedJournals extends JournalStorageManager {
     static final String MESSAGES = "journal";
-    private static final String BINDINGS = "bindings";
+    static final String BINDINGS = "bindings";
     private static final String LARGE_MESSAGES = "large";
 
     private static final int BINDINGS_FILE_BYTES = 1 << 20;

@@ -14,25 +14,38 @@ final class GatheredEntry {
     private final EntryBuilder builder;
     private final int emptyBytes;
     private final List<LogCallback> callbacks = new ArrayList<>();
+    private final long begunNanos;
+    private int awaited;
     private long sequence;
     private long submittedNanos;
     private long submittedRunningNanos;
     private boolean done;
 
-    /** @param firstBytes what the first operation writes */
-    GatheredEntry(int firstBytes) {
-        builder = new EntryBuilder(firstBytes + BYTES_FIRST);
+    /** @param expectedBytes what it is likely to hold */
+    GatheredEntry(int expectedBytes, long nowNanos) {
+        begunNanos = nowNanos;
+        builder = new EntryBuilder(expectedBytes + BYTES_FIRST);
         emptyBytes = builder.size();
     }
 
     void add(FileOperation operation, LogCallback callback) {
         operation.encodeTo(builder);
-        callbacks.add(callback);
+        add(callback);
     }
 
     /** Hears of this entry as its operations do, after them. */
     void add(LogCallback callback) {
         callbacks.add(callback);
+        awaited += callback.isAwaited() ? 1 : 0;
+    }
+
+    /** How many wait for it. */
+    int awaited() {
+        return awaited;
+    }
+
+    long begunNanos() {
+        return begunNanos;
     }
 
     List<LogCallback> callbacks() {

@@ -31,6 +31,7 @@ public final class LeaderFile {
 
     private final LeaderFiles files;
     private final FileId id;
+    private final long inheritedBytes;
     private final Object confirmation = new Object();
     private final AtomicLong appended = new AtomicLong();
     private volatile FileName name;
@@ -44,6 +45,7 @@ public final class LeaderFile {
         this.id = id;
         this.name = name;
         this.length = length;
+        inheritedBytes = length == 0 ? 0 : files.zeroFrom(id);
     }
 
     FileId id() {
@@ -58,6 +60,11 @@ public final class LeaderFile {
     /** Its length when all that is in flight has arrived. */
     public long length() {
         return length;
+    }
+
+    /** Its length, less zeros at its end where it is known that nothing was written there. */
+    public long usedLength() {
+        return changes() == 0 ? inheritedBytes : length;
     }
 
     /** How often it was changed so far; while that stays the same, so do its bytes. */
@@ -197,6 +204,11 @@ public final class LeaderFile {
             public void failed(FencedException reason) {
                 confirm(reason);
                 callback.failed(reason);
+            }
+
+            @Override
+            public boolean isAwaited() {
+                return callback.isAwaited();
             }
         };
     }

@@ -168,6 +168,10 @@ public final class LeaderFiles {
         }
     }
 
+    long zeroFrom(FileId file) {
+        return store.table().zeroFrom(file);
+    }
+
     /** Whether the leadership is over: every operation and every read is refused. */
     public boolean isFenced() {
         return log.isFenced();

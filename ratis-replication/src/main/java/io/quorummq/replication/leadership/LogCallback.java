@@ -11,4 +11,9 @@ public interface LogCallback {
 
     /** The operation was not confirmed: it may still come to be, or not. Nothing may be acknowledged. */
     void failed(FencedException reason);
+
+    /** Whether somebody is held up until it is committed. If not, the operation waits a moment for one that is. */
+    default boolean isAwaited() {
+        return true;
+    }
 }

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * The one way into the log during one term: gathers operations of many threads into few entries, in order, and fences itself at
  * the first sign that this node may no longer write.
  *
- * <p>An entry goes out when none is in flight, after a short wait where many operations are under way, or when it is full. Entries
+ * <p>An entry goes out when none is in flight, after a short wait where several senders are under way or nobody waits for it, or when it is full. Entries
  * carry the term and a sequence from 1, so that a missing one makes all replicas drop the rest. Once fenced, always fenced:
  * everything pending fails, later operations are refused, and a new term needs a new writer.
  */
@@ -42,6 +42,8 @@ public final class LogWriter {
     private final PendingEntries pending;
     private final Thread submitter;
     private @Nullable FencedException fenced;
+    private boolean hasAlarm;
+    private long alarmNanos;
 
     /** What a writer needs from its surroundings; all of it outlives the term but the fencing hook. */
     public record Surroundings(
@@ -97,10 +99,7 @@ public final class LogWriter {
         try {
             awaitRoom(bytes, waitNanosMax);
             pending.add(operation, bytes, callback);
-            if (pending.mayGoOut()) {
-                // waking a thread costs more than most operations
-                work.signal();
-            }
+            wakeIfLate();
         } finally {
             lock.unlock();
         }
@@ -124,6 +123,7 @@ public final class LogWriter {
                 report(List.of(callback), null);
             } else {
                 last.add(callback);
+                wakeIfLate();
             }
         } finally {
             lock.unlock();
@@ -189,6 +189,14 @@ public final class LogWriter {
         }
     }
 
+    /** Waking a thread costs more than most operations: only if it would not be awake in time by itself. */
+    private void wakeIfLate() {
+        if (pending.mayGoOut()
+                || (pending.isOnlyGathering() && (!hasAlarm || pending.gatheringUntilNanos() - alarmNanos < 0))) {
+            work.signal();
+        }
+    }
+
     private void awaitRoom(int bytes, long waitNanosMax) throws FencedException, BacklogFullException {
         var nanosLeft = Math.min(waitNanosMax, limits.roomWaitNanosMax());
         while (fenced == null && pending.waitingBytes() + bytes > limits.waitingBytesMax()) {
@@ -224,7 +232,9 @@ public final class LogWriter {
         lock.lock();
         try {
             while (fenced == null && !pending.mayGoOut()) {
-                if (pending.isOnlyGathering()) {
+                hasAlarm = pending.isOnlyGathering();
+                if (hasAlarm) {
+                    alarmNanos = pending.gatheringUntilNanos();
                     work.awaitNanos(pending.gatheringNanosLeft());
                 } else {
                     work.awaitUninterruptibly();
@@ -281,9 +291,7 @@ public final class LogWriter {
                 return;
             }
             pending.returned(entry).forEach(committed -> report(committed.callbacks(), null));
-            if (pending.waitingBytes() > 0) {
-                work.signal();
-            }
+            wakeIfLate();
         } finally {
             lock.unlock();
         }

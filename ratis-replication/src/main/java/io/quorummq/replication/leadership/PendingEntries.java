@@ -17,8 +17,10 @@ final class PendingEntries {
     /** More than any operation needs besides the bytes it writes. */
     private static final int OPERATION_BYTES_ROOM = 1024;
 
-    private static final int GATHERING_OPERATIONS_MIN = 64;
-    private static final long GATHERING_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(2);
+    private static final int GATHERING_SENDERS_MIN = 4;
+    private static final int GATHERING_ROUND_TRIPS_MAX = 3;
+    private static final long GATHERING_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(5);
+    private static final long UNAWAITED_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(10);
     private static final long LOOK_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
 
     private final WritingLimits limits;
@@ -27,7 +29,8 @@ final class PendingEntries {
     private final ArrayDeque<GatheredEntry> inFlight = new ArrayDeque<>();
     private long waitingBytes;
     private long lastSequence;
-    /** While nothing is in flight the next entry waits for so many operations, until then. */
+    private int lastEntryBytes;
+    /** While nothing is in flight the next entry waits for so many awaited operations, until then. */
     private int gathering;
 
     private long gatheringUntilNanos;
@@ -49,7 +52,7 @@ final class PendingEntries {
     void add(FileOperation operation, int bytes, LogCallback callback) {
         var entry = waiting.peekLast();
         if (entry == null || entry.bytes() + bytes + OPERATION_BYTES_ROOM > limits.entryBytesFull()) {
-            entry = new GatheredEntry(bytes);
+            entry = new GatheredEntry(Math.max(bytes, lastEntryBytes), nanoTicker.getAsLong());
             waiting.addLast(entry);
         }
         var before = entry.bytes();
@@ -70,11 +73,7 @@ final class PendingEntries {
         }
         return waiting.size() > 1
                 || next.bytes() + OPERATION_BYTES_ROOM >= limits.entryBytesFull()
-                || (inFlight.isEmpty() && !isGathering(next));
-    }
-
-    private boolean isGathering(GatheredEntry next) {
-        return next.callbacks().size() < gathering && nanoTicker.getAsLong() - gatheringUntilNanos < 0;
+                || (inFlight.isEmpty() && gatheringNanosLeft() <= 0);
     }
 
     /** Whether an entry that may not go out yet will do so without another operation or answer, when it has gathered long enough. */
@@ -83,13 +82,21 @@ final class PendingEntries {
     }
 
     long gatheringNanosLeft() {
-        return gatheringUntilNanos - nanoTicker.getAsLong();
+        var awaited = waiting.getFirst().awaited();
+        return awaited >= Math.max(1, gathering) ? 0 : gatheringUntilNanos() - nanoTicker.getAsLong();
+    }
+
+    /** When the next entry goes out if nothing more comes. */
+    long gatheringUntilNanos() {
+        var next = waiting.getFirst();
+        return next.awaited() == 0 ? next.begunNanos() + UNAWAITED_NANOS_MAX : gatheringUntilNanos;
     }
 
     /** The next entry, in flight from now on. */
     GatheredEntry takeFirst() {
         var entry = waiting.removeFirst();
         gathering = 0;
+        lastEntryBytes = Math.min(entry.bytes(), limits.entryBytesFull());
         waitingBytes -= entry.operationBytes();
         var now = nanoTicker.getAsLong();
         entry.submitted(++lastSequence, now, now - stoodStillNanos);
@@ -104,22 +111,24 @@ final class PendingEntries {
         while (!inFlight.isEmpty() && inFlight.getFirst().isDone()) {
             committed.add(inFlight.removeFirst());
         }
-        if (!waiting.isEmpty() && inFlight.isEmpty()) {
+        if (inFlight.isEmpty()) {
             gatherAfter(entry);
         }
         return committed;
     }
 
     /**
-     * Many operations that waited for one entry are soon followed by as many: worth a wait of half a round trip, since an entry costs
-     * as much CPU as dozens of them. Few are not: their senders would only be held up.
+     * Senders that were just answered soon send again. Without a wait for them they fall into two groups that take turns, and each waits
+     * for the other's entry as well as its own. A few senders are not held up.
      */
     private void gatherAfter(GatheredEntry returned) {
-        if (returned.callbacks().size() >= GATHERING_OPERATIONS_MIN) {
+        var senders =
+                returned.awaited() + (waiting.isEmpty() ? 0 : waiting.getFirst().awaited());
+        if (senders >= GATHERING_SENDERS_MIN) {
             var now = nanoTicker.getAsLong();
-            gathering =
-                    waiting.getFirst().callbacks().size() + returned.callbacks().size();
-            gatheringUntilNanos = now + Math.min((now - returned.submittedNanos()) / 2, GATHERING_NANOS_MAX);
+            gathering = senders;
+            gatheringUntilNanos =
+                    now + Math.min(GATHERING_ROUND_TRIPS_MAX * (now - returned.submittedNanos()), GATHERING_NANOS_MAX);
         }
     }
 

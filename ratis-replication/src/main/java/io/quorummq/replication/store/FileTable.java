@@ -45,6 +45,11 @@ public final class FileTable {
         return live(file).length();
     }
 
+    /** Nothing was written at or behind this offset: there are zeros. */
+    public long zeroFrom(FileId file) {
+        return live(file).zeroFrom();
+    }
+
     /** All names, in order, with their ids: a view of the moment. */
     public Map<FileName, FileId> names() {
         var view = new TreeMap<FileName, FileId>();

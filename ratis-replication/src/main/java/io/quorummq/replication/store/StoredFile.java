@@ -33,7 +33,7 @@ final class StoredFile {
 
     private volatile boolean deleted;
     /** No byte at or behind this offset was ever written since the file was last cut there: they are zeros. */
-    private long zeroFrom;
+    private volatile long zeroFrom;
 
     private @Nullable FileImage image;
 
@@ -59,6 +59,10 @@ final class StoredFile {
 
     long length() {
         return length;
+    }
+
+    long zeroFrom() {
+        return zeroFrom;
     }
 
     int blocks() {

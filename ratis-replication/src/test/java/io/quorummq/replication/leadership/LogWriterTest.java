@@ -83,13 +83,42 @@ final class LogWriterTest {
     }
 
     @Test
-    void afterManyOperationsTheNextEntryWaitsNoLongerThanHalfARoundTrip() throws Exception {
+    void afterManyOperationsTheNextEntryWaitsNoLongerThanFiveMilliseconds() throws Exception {
         manyOperationsReturnWhileOneWaits();
 
-        nanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(1));
+        nanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(5));
 
         awaitSent(3);
         assertThat(numbers(sent.get(2))).containsExactly(66L);
+    }
+
+    @Test
+    void whatNobodyWaitsForGoesOutWithTheNextThatIsAwaited() throws Exception {
+        log.append(MemoryState.number(1), new Unawaited());
+        assertThat(log.submitOne()).isFalse();
+
+        append(2);
+
+        awaitSent(1);
+        assertThat(numbers(sent.get(0))).containsExactly(1L, 2L);
+    }
+
+    @Test
+    void whatNobodyWaitsForGoesOutAloneAfterTenMilliseconds() throws Exception {
+        log.append(MemoryState.number(1), new Unawaited());
+
+        nanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(10));
+
+        awaitSent(1);
+        assertThat(numbers(sent.get(0))).containsExactly(1L);
+    }
+
+    @Test
+    void aBarrierSendsOffWhatNobodyWaitedFor() throws Exception {
+        nextReply = CompletableFuture.completedFuture(Outcome.APPLIED);
+        log.append(MemoryState.number(1), new Unawaited());
+
+        assertThat(log.barrier()).succeedsWithin(10, TimeUnit.SECONDS);
     }
 
     private void manyOperationsReturnWhileOneWaits() throws Exception {
@@ -384,5 +413,18 @@ final class LogWriterTest {
                 .flatMap(write -> LongStream.range(0, write.bytes().remaining() / Long.BYTES)
                         .mapToObj(i -> write.bytes().getLong((int) i * Long.BYTES)))
                 .toList();
+    }
+
+    private record Unawaited() implements LogCallback {
+        @Override
+        public void committed() {}
+
+        @Override
+        public void failed(FencedException reason) {}
+
+        @Override
+        public boolean isAwaited() {
+            return false;
+        }
     }
 }

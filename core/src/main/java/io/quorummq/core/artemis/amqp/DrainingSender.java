@@ -2,9 +2,13 @@
 package io.quorummq.core.artemis.amqp;
 
 import java.util.function.BiConsumer;
+import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
+import org.apache.activemq.artemis.core.transaction.impl.TransactionImpl;
 import org.apache.activemq.artemis.protocol.amqp.exceptions.ActiveMQAMQPException;
+import org.apache.activemq.artemis.protocol.amqp.exceptions.ActiveMQAMQPIllegalStateException;
+import org.apache.activemq.artemis.protocol.amqp.logger.ActiveMQAMQPProtocolMessageBundle;
 import org.apache.activemq.artemis.protocol.amqp.proton.AMQPConnectionContext;
 import org.apache.activemq.artemis.protocol.amqp.proton.AMQPSessionContext;
 import org.apache.activemq.artemis.protocol.amqp.proton.ProtonServerSenderContext;
@@ -27,6 +31,7 @@ final class DrainingSender extends ProtonServerSenderContext {
     private static final int FRUITLESS_ROUNDS_MAX = 1_000;
 
     private final BiConsumer<ServerConsumer, MessageReference> refusals;
+    private boolean isAnswerAwaited;
     private boolean isDraining;
     private int creditBefore;
     private int fruitlessRounds;
@@ -52,7 +57,29 @@ final class DrainingSender extends ProtonServerSenderContext {
         if (isRefusal(state) && delivery.getContext() instanceof MessageReference ref) {
             refusals.accept(getBrokerConsumer(), ref);
         }
+        isAnswerAwaited = !delivery.remotelySettled();
         super.onMessage(delivery);
+    }
+
+    /** A client that has settled waits for nothing, so its acknowledgement may go to the disks with the next send. */
+    @Override
+    protected void doAck(Message message) throws ActiveMQAMQPIllegalStateException {
+        if (isAnswerAwaited) {
+            super.doAck(message);
+            return;
+        }
+        var own = new TransactionImpl(sessionSPI.getStorageManager()).setAsync(true);
+        try {
+            try {
+                getBrokerConsumer().individualAcknowledge(own, message.getMessageID());
+            } finally {
+                // rolls back what has failed
+                own.commit();
+            }
+        } catch (Exception e) {
+            throw ActiveMQAMQPProtocolMessageBundle.BUNDLE.errorAcknowledgingMessage(
+                    message.toString(), e.getMessage());
+        }
     }
 
     private static boolean isRefusal(@Nullable DeliveryState state) {

@@ -17,7 +17,6 @@ import org.eclipse.jetty.server.NetworkConnectionLimit;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.server.SslConnectionFactory;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
-import org.eclipse.jetty.util.thread.QueuedThreadPool;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,9 +43,7 @@ public final class CmqHttpServer implements AutoCloseable {
     public CmqHttpServer(RestSettings settings, Requests requests, Credentials credentials, InstantSource clock) {
         this.settings = settings;
         this.requests = requests;
-        var threads = new QueuedThreadPool(settings.maxThreads(), Math.min(8, settings.maxThreads()));
-        threads.setName("cmq-http");
-        this.server = new Server(threads);
+        this.server = new Server(new HttpThreads(settings.maxThreads()));
         var answers = new JsonAnswers(settings.gatewayErrors());
         var authentication = new Authentication(credentials, clock, settings.timestampWindow());
         var resources = new JerseyResources(new CmqResource(requests, authentication, answers));
@@ -81,7 +78,6 @@ public final class CmqHttpServer implements AutoCloseable {
             connectors.forEach(CmqConnector::close);
             throw new IllegalStateException("the HTTP server does not start", e);
         }
-        LOG.info("CMQ API at {}", endpoints());
     }
 
     /** Where it listens, in the order of the settings, with the ports that were really bound. */

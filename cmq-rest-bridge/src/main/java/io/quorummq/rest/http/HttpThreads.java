@@ -1,0 +1,57 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.rest.http;
+
+import io.quorummq.core.thread.DaemonThreads;
+import io.quorummq.core.thread.FewAwakePool;
+import java.util.concurrent.TimeUnit;
+import org.eclipse.jetty.util.component.AbstractLifeCycle;
+import org.eclipse.jetty.util.thread.ThreadPool;
+
+/**
+ * Jetty's threads, of which few are awake. Its own pool sets all to work for a crowd of callers; they then take the processors from each
+ * other, from the log, and from the compiler of a new node.
+ */
+final class HttpThreads extends AbstractLifeCycle implements ThreadPool {
+    private static final int STOP_SECONDS_MAX = 2;
+
+    private final int threadsMax;
+    private final FewAwakePool pool;
+
+    HttpThreads(int threadsMax) {
+        this.threadsMax = threadsMax;
+        pool = new FewAwakePool(FewAwakePool.HALF_THE_PROCESSORS, threadsMax, new DaemonThreads("cmq-http"));
+    }
+
+    @Override
+    public void execute(Runnable task) {
+        pool.execute(task);
+    }
+
+    @Override
+    public int getThreads() {
+        return pool.threads();
+    }
+
+    @Override
+    public int getIdleThreads() {
+        return pool.idleThreads();
+    }
+
+    @Override
+    public boolean isLowOnThreads() {
+        return getThreads() - getIdleThreads() >= threadsMax;
+    }
+
+    @Override
+    public void join() throws InterruptedException {
+        pool.awaitTermination(Integer.MAX_VALUE, TimeUnit.SECONDS);
+    }
+
+    @Override
+    protected void doStop() throws InterruptedException {
+        pool.shutdown();
+        if (!pool.awaitTermination(STOP_SECONDS_MAX, TimeUnit.SECONDS)) {
+            pool.shutdownNow();
+        }
+    }
+}

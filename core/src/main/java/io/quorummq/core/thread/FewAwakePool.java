@@ -1,0 +1,263 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.thread;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.AbstractExecutorService;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A pool that keeps few of its threads at work, since waking one costs more than most tasks. Tasks may block all the same: a watcher sets
+ * further threads to work while the oldest task is not taken.
+ */
+public final class FewAwakePool extends AbstractExecutorService {
+    /** As many as should be awake in a pool that shares the machine with the network's threads. */
+    public static final int HALF_THE_PROCESSORS = (Runtime.getRuntime().availableProcessors() + 1) / 2;
+
+    private static final Logger LOG = LoggerFactory.getLogger(FewAwakePool.class);
+    private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+    private static final int QUIET_LOOKS_MAX = 4;
+
+    /** A thread that is in one task for so many looks holds the others up, even if it does not wait. */
+    private static final int RUNNING_LOOKS_MAX = 10;
+
+    private static final long IDLE_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
+
+    private final int awakeUsual;
+    private final int threadsMax;
+    private final ThreadFactory threads;
+    private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
+    private final ArrayDeque<Worker> idle = new ArrayDeque<>();
+    private final List<Worker> workers = new ArrayList<>();
+    private @Nullable Thread watcher;
+    private boolean isWatched;
+    private int quietLooks;
+    private int awake;
+
+    private boolean isShutdown;
+
+    /** @param awakeUsual how many threads work at once while none is held up */
+    public FewAwakePool(int awakeUsual, int threadsMax, ThreadFactory threads) {
+        this.awakeUsual = awakeUsual;
+        this.threadsMax = threadsMax;
+        this.threads = threads;
+    }
+
+    @Override
+    public void execute(Runnable task) {
+        Thread sleeper;
+        synchronized (this) {
+            if (isShutdown) {
+                throw new RejectedExecutionException("the pool is shut down");
+            }
+            tasks.addLast(task);
+            sleeper = awake < awakeUsual ? oneMore() : watcherIfAsleep();
+        }
+        // outside the lock, which it would wake up to wait for
+        LockSupport.unpark(sleeper);
+    }
+
+    /** Counts another thread as awake, and answers it if it has to be woken. */
+    private @Nullable Thread oneMore() {
+        var worker = idle.pollLast();
+        if (worker == null) {
+            if (workers.size() >= threadsMax) {
+                return null;
+            }
+            worker = new Worker();
+            worker.thread.start();
+            workers.add(worker);
+        }
+        worker.state = State.AWAKE;
+        awake++;
+        return worker.thread;
+    }
+
+    private @Nullable Thread watcherIfAsleep() {
+        quietLooks = 0;
+        if (isWatched) {
+            return null;
+        }
+        if (watcher == null) {
+            var made = threads.newThread(this::watch);
+            made.start();
+            watcher = made;
+        }
+        isWatched = true;
+        return watcher;
+    }
+
+    private void watch() {
+        while (true) {
+            LockSupport.parkNanos(LOOK_NANOS);
+            boolean sleeps;
+            synchronized (this) {
+                if (isShutdown && tasks.isEmpty()) {
+                    return;
+                }
+                look();
+                isWatched = !tasks.isEmpty() || ++quietLooks < QUIET_LOOKS_MAX;
+                sleeps = !isWatched;
+            }
+            if (sleeps) {
+                LockSupport.park(this);
+            }
+        }
+    }
+
+    private void look() {
+        var waiting = 0;
+        var running = 0;
+        for (var worker : workers) {
+            if (worker.state == State.HELD_UP && worker.waits()) {
+                waiting++;
+            } else if (worker.state == State.HELD_UP) {
+                running++;
+            }
+        }
+        for (var worker : workers) {
+            if (worker.state == State.AWAKE && worker.isHeldUp(running)) {
+                worker.state = State.HELD_UP;
+                awake--;
+            }
+        }
+        if (awake < awakeUsual) {
+            // as many again as wait: a crowd of tasks that block is not served one at each look
+            for (var more = Math.min(tasks.size(), Math.max(waiting, awakeUsual - awake)); more > 0; more--) {
+                LockSupport.unpark(oneMore());
+            }
+        }
+    }
+
+    /** How many threads there are for tasks. */
+    public synchronized int threads() {
+        return workers.size();
+    }
+
+    /** How many of them have none. */
+    public synchronized int idleThreads() {
+        return idle.size();
+    }
+
+    @Override
+    public synchronized void shutdown() {
+        isShutdown = true;
+        idle.forEach(worker -> LockSupport.unpark(worker.thread));
+        LockSupport.unpark(watcher);
+        notifyAll();
+    }
+
+    @Override
+    public synchronized List<Runnable> shutdownNow() {
+        var left = List.copyOf(tasks);
+        tasks.clear();
+        shutdown();
+        workers.forEach(worker -> worker.thread.interrupt());
+        return left;
+    }
+
+    @Override
+    public synchronized boolean isShutdown() {
+        return isShutdown;
+    }
+
+    @Override
+    public synchronized boolean isTerminated() {
+        return isShutdown && workers.isEmpty();
+    }
+
+    @Override
+    public synchronized boolean awaitTermination(long time, TimeUnit unit) throws InterruptedException {
+        var end = System.nanoTime() + unit.toNanos(time);
+        while (!isTerminated() && end - System.nanoTime() > 0) {
+            TimeUnit.NANOSECONDS.timedWait(this, end - System.nanoTime());
+        }
+        return isTerminated();
+    }
+
+    private enum State {
+        AWAKE,
+        HELD_UP,
+        IDLE,
+        ENDED
+    }
+
+    private final class Worker {
+        private final Thread thread = threads.newThread(this::work);
+        private State state = State.AWAKE;
+        private boolean hasTask;
+        private int looks;
+        private long idleSince;
+
+        /** The more run for long, the likelier it is that processors are short, and that another thread would not help. */
+        private boolean isHeldUp(int othersRunning) {
+            return hasTask && (++looks >= RUNNING_LOOKS_MAX * (1 + othersRunning) || (looks > 1 && waits()));
+        }
+
+        private boolean waits() {
+            return thread.getState() != Thread.State.RUNNABLE;
+        }
+
+        private void work() {
+            while (true) {
+                Runnable task;
+                synchronized (FewAwakePool.this) {
+                    // an interrupt was meant for the last task
+                    Thread.interrupted();
+                    task = next();
+                    if (state == State.ENDED) {
+                        return;
+                    }
+                }
+                if (task == null) {
+                    LockSupport.parkNanos(this, IDLE_NANOS_MAX);
+                } else {
+                    run(task);
+                }
+            }
+        }
+
+        private @Nullable Runnable next() {
+            if (state != State.IDLE) {
+                awake -= state == State.AWAKE ? 1 : 0;
+                // one that was just woken takes a task however many are awake
+                var task = !hasTask || awake < awakeUsual ? tasks.pollFirst() : null;
+                hasTask = task != null;
+                looks = 0;
+                if (hasTask) {
+                    state = State.AWAKE;
+                    awake++;
+                    if (!tasks.isEmpty()) {
+                        LockSupport.unpark(watcherIfAsleep());
+                    }
+                    return task;
+                }
+                state = State.IDLE;
+                idleSince = System.nanoTime();
+                idle.addLast(this);
+            }
+            if (isShutdown || System.nanoTime() - idleSince >= IDLE_NANOS_MAX) {
+                state = State.ENDED;
+                idle.remove(this);
+                workers.remove(this);
+                FewAwakePool.this.notifyAll();
+            }
+            return null;
+        }
+
+        private void run(Runnable task) {
+            try {
+                task.run();
+            } catch (RuntimeException | Error e) {
+                LOG.error("A task failed", e);
+            }
+        }
+    }
+}

@@ -43,11 +43,12 @@ public final class EngineContext {
 
     /** The part of this kind. */
     public <P extends EnginePart> P part(Class<P> kind) {
-        return parts.stream()
-                .filter(kind::isInstance)
-                .map(kind::cast)
-                .findFirst()
-                .orElseThrow(() -> new IllegalStateException("the engine has no " + kind.getSimpleName()));
+        for (var part : parts) {
+            if (kind.isInstance(part)) {
+                return kind.cast(part);
+            }
+        }
+        throw new IllegalStateException("the engine has no " + kind.getSimpleName());
     }
 
     RandomGenerator random() {

@@ -6,6 +6,7 @@ import io.quorummq.core.artemis.configuration.BrokerXml;
 import io.quorummq.core.artemis.security.Permissions;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -196,13 +197,13 @@ public final class BrokerConfiguration {
         artemis.clearAcceptorConfigurations();
         artemis.addAcceptorConfiguration(new TransportConfiguration(
                 NettyAcceptorFactory.class.getName(),
-                Map.of(
+                new HashMap<>(Map.of(
                         TransportConstants.HOST_PROP_NAME,
                         "127.0.0.1",
                         TransportConstants.PORT_PROP_NAME,
                         0,
                         TransportConstants.PROTOCOLS_PROP_NAME,
-                        "CORE,AMQP"),
+                        "CORE,AMQP")),
                 SECLUDED));
         return this;
     }

@@ -178,8 +178,12 @@ public final class EmbeddedArtemis implements AutoCloseable {
 
     private void startListeningLast() throws Exception {
         var low = LowDescriptors.hold();
-        try {
+        try (var early = server.earlyClients()) {
+            early.listen(configuration.artemis().getAcceptorConfigurations());
             server.start();
+            if (server.isActive()) {
+                early.handTo(server.getRemotingService());
+            }
         } finally {
             low.close();
         }
@@ -239,6 +243,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
         } catch (Exception e) {
             LOG.error("The engine did not stop cleanly; everything acknowledged is stored", e);
         }
+        server.threads().close();
         endRequests();
     }
 

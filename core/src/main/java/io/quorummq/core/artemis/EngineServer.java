@@ -20,14 +20,17 @@ import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.queue.GateQueueFactory;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.artemis.security.OpenWireClients;
+import io.quorummq.core.artemis.security.SessionSecurity;
 import io.quorummq.core.artemis.selector.Selectors;
 import io.quorummq.core.artemis.storage.Storage;
 import io.quorummq.core.artemis.topic.TopicEngine;
 import java.io.File;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
@@ -38,14 +41,19 @@ import org.apache.activemq.artemis.core.paging.PagingManager;
 import org.apache.activemq.artemis.core.paging.PagingStoreFactory;
 import org.apache.activemq.artemis.core.persistence.OperationContext;
 import org.apache.activemq.artemis.core.persistence.StorageManager;
+import org.apache.activemq.artemis.core.security.SecurityStore;
 import org.apache.activemq.artemis.core.server.ActivateCallback;
 import org.apache.activemq.artemis.core.server.BindingQueryResult;
+import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.NodeManager;
 import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.core.server.QueueQueryResult;
+import org.apache.activemq.artemis.core.server.ServerConsumer;
 import org.apache.activemq.artemis.core.server.impl.ActiveMQServerImpl;
 import org.apache.activemq.artemis.core.server.impl.AddressInfo;
 import org.apache.activemq.artemis.core.server.impl.ServerSessionImpl;
+import org.apache.activemq.artemis.core.server.plugin.ActiveMQPluginRunnable;
+import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerMessagePlugin;
 import org.apache.activemq.artemis.core.transaction.ResourceManager;
 import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 import org.apache.activemq.artemis.spi.core.protocol.SessionCallback;
@@ -61,7 +69,10 @@ final class EngineServer extends ActiveMQServerImpl {
     private final UnreadableMessages unreadable;
     private final HeldAnswers answers = new HeldAnswers(this);
     private final XaBranches branches = new XaBranches();
+    private final EarlyClients earlyClients = new EarlyClients();
     private final XaOwners owners;
+    private final CredentialSecurityManager security;
+    private final EngineThreads threads = new EngineThreads(this);
     private final OpenWireClients openWireClients = new OpenWireClients();
     /** Whose session is being made: Artemis does not say so when the session asks for what it needs. */
     private final ThreadLocal<@Nullable String> newcomer = new ThreadLocal<>();
@@ -73,12 +84,14 @@ final class EngineServer extends ActiveMQServerImpl {
     private final DeclaredQueues declared = new DeclaredQueues(this);
     private final Attempts attempts = new Attempts(() -> !isStarted(), LeftLinks::failedAtFirst);
     private Map<Byte, Consumer<RecordInfo>> recordReaders = Map.of();
+    private volatile MessageHooks hooks = new MessageHooks(List.of());
 
     EngineServer(
             Configuration configuration, CredentialSecurityManager security, Storage storage, EngineContext context) {
         super(configuration, null, security);
         this.owners = new XaOwners(security, configuration.getManagementAddress(), this::getStorageManager);
         this.storage = storage;
+        this.security = security;
         this.context = context;
         this.lookup = new QueueLookup(this, context.queues());
         this.unreadable = new UnreadableMessages(this, context.clock());
@@ -105,6 +118,35 @@ final class EngineServer extends ActiveMQServerImpl {
                 loader.accept(record);
             }
         });
+    }
+
+    /** Plugins may come and go at any time, also past this server, through its configuration. */
+    private MessageHooks hooks() {
+        var known = hooks;
+        if (!known.areOf(getBrokerMessagePlugins())) {
+            known = new MessageHooks(getBrokerMessagePlugins());
+            hooks = known;
+        }
+        return known;
+    }
+
+    @Override
+    public void callBrokerMessagePlugins(ActiveMQPluginRunnable<ActiveMQServerMessagePlugin> hook)
+            throws ActiveMQException {
+        hooks().call(hook);
+    }
+
+    @Override
+    public boolean callBrokerMessagePluginsCanAccept(ServerConsumer consumer, MessageReference ref)
+            throws ActiveMQException {
+        return hooks().canAccept(consumer, ref);
+    }
+
+    /** Opens the acceptors. */
+    @Override
+    public void completeActivation(boolean replicated) throws Exception {
+        earlyClients.stopListening();
+        super.completeActivation(replicated);
     }
 
     /** Managers can ask for it; it would undo what was made of the file, on this node alone. */
@@ -285,6 +327,21 @@ final class EngineServer extends ActiveMQServerImpl {
                 answers,
                 owners,
                 user == null ? openWireClients.currentUser() : user);
+    }
+
+    /** Sessions get one of ours; elsewhere Artemis takes it for its own class. */
+    @Override
+    public SecurityStore getSecurityStore() {
+        var artemis = super.getSecurityStore();
+        return newcomer.get() == null ? artemis : new SessionSecurity(artemis, security);
+    }
+
+    EarlyClients earlyClients() {
+        return earlyClients;
+    }
+
+    EngineThreads threads() {
+        return threads;
     }
 
     OpenWireClients openWireClients() {

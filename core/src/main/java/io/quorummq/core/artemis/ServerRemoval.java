@@ -2,7 +2,6 @@
 package io.quorummq.core.artemis;
 
 import java.time.Duration;
-import org.apache.activemq.artemis.core.server.impl.ActiveMQServerImpl;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -10,9 +9,9 @@ import org.slf4j.LoggerFactory;
 final class ServerRemoval {
     private static final Logger LOG = LoggerFactory.getLogger(ServerRemoval.class);
 
-    private final ActiveMQServerImpl server;
+    private final EngineServer server;
 
-    ServerRemoval(ActiveMQServerImpl server) {
+    ServerRemoval(EngineServer server) {
         this.server = server;
     }
 
@@ -34,7 +33,7 @@ final class ServerRemoval {
 
     /** As Artemis does it after an I/O error: counters and ids are not stored. */
     void stop(Duration limit) {
-        var stopping = new Thread(() -> server.stop(false, true, false), "abandon-" + server.getNodeID());
+        var stopping = new Thread(this::stopWithoutWriting, "abandon-" + server.getNodeID());
         stopping.setDaemon(true);
         stopping.start();
         try {
@@ -44,6 +43,14 @@ final class ServerRemoval {
         }
         if (stopping.isAlive()) {
             LOG.warn("The abandoned engine takes longer than {} to stop", limit);
+        }
+    }
+
+    private void stopWithoutWriting() {
+        try {
+            server.stop(false, true, false);
+        } finally {
+            server.threads().close();
         }
     }
 }

@@ -15,6 +15,7 @@ import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.remoting.impl.invm.InVMConnection;
 import org.apache.activemq.artemis.core.security.CheckType;
 import org.apache.activemq.artemis.core.security.Role;
+import org.apache.activemq.artemis.core.security.SecurityAuth;
 import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 import org.apache.activemq.artemis.spi.core.security.ActiveMQSecurityManager5;
 import org.apache.activemq.artemis.spi.core.security.jaas.UserPrincipal;
@@ -98,6 +99,18 @@ public final class CredentialSecurityManager implements ActiveMQSecurityManager5
                 Permissions.name(checkType),
                 address.equals(bare + "::" + bare) ? bare : address);
         return false;
+    }
+
+    /** Whether this session's login still holds and allows it to send there; a refusal is for Artemis to find and tell. */
+    boolean maySend(SecurityAuth session, SimpleString address) {
+        var login = Login.of(session.getRemotingConnection().getSubject());
+        if (login == null || session.getUsername() == null) {
+            return false;
+        }
+        var credential = credentials.find(session.getUsername()).orElse(null);
+        return credential != null
+                && login.isRepeated(credential, session.getPassword())
+                && permissions.allow(credential, CheckType.SEND, address);
     }
 
     /** Logs a refusal. */

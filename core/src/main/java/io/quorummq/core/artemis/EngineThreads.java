@@ -1,0 +1,60 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis;
+
+import io.quorummq.core.thread.FewAwakePool;
+import java.util.LinkedHashSet;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.apache.activemq.artemis.api.core.TransportConfiguration;
+import org.apache.activemq.artemis.core.remoting.impl.netty.NettyAcceptorFactory;
+import org.apache.activemq.artemis.core.remoting.impl.netty.TransportConstants;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.utils.ActiveMQThreadFactory;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** How many threads an engine keeps busy: few, since each that is woken costs more than a message. */
+final class EngineThreads {
+    private static final Logger LOG = LoggerFactory.getLogger(EngineThreads.class);
+    private static final int STOP_SECONDS_MAX = 10;
+
+    /** Artemis takes three for each processor. Not one alone: it waits while a client's queue is made. */
+    private static final int NETWORK_THREADS = Math.max(2, Runtime.getRuntime().availableProcessors());
+
+    private final ExecutorService pool;
+
+    /** For a server that has not started. */
+    EngineThreads(ActiveMQServer server) {
+        var configuration = server.getConfiguration();
+        var most = configuration.getThreadPoolMaxSize();
+        pool = new FewAwakePool(
+                FewAwakePool.HALF_THE_PROCESSORS,
+                most < 0 ? Integer.MAX_VALUE : most,
+                new ActiveMQThreadFactory(configuration.getName(), true, EngineThreads.class.getClassLoader()));
+        server.getServiceRegistry().setExecutorService(pool);
+        // the settings are part of an acceptor's hash
+        var acceptors = new LinkedHashSet<TransportConfiguration>();
+        for (var acceptor : configuration.getAcceptorConfigurations()) {
+            if (NettyAcceptorFactory.class.getName().equals(acceptor.getFactoryClassName())
+                    && !acceptor.getParams().containsKey("nioRemotingThreads")) {
+                acceptor.getParams().putIfAbsent(TransportConstants.REMOTING_THREADS_PROPNAME, NETWORK_THREADS);
+            }
+            acceptors.add(acceptor);
+        }
+        configuration.setAcceptorConfigurations(acceptors);
+    }
+
+    /** As Artemis ends a pool of its own. */
+    void close() {
+        pool.shutdown();
+        try {
+            if (!pool.awaitTermination(STOP_SECONDS_MAX, TimeUnit.SECONDS)) {
+                LOG.warn(
+                        "The engine's threads are interrupted, with {} tasks left",
+                        pool.shutdownNow().size());
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,23 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cli;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorummq.config.Home;
 import io.quorummq.config.ShellWord;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.HttpSignature;
-import io.quorummq.core.credential.SignedRequest;
 import io.quorummq.node.Node;
 import java.io.PrintWriter;
 import java.net.URI;
-import java.net.URLEncoder;
 import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.Map;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -97,14 +92,8 @@ final class Banner {
         parameters.put("SecretId", credential.secretId());
         parameters.put("SignatureMethod", "HmacSHA256");
         parameters.put("Timestamp", Long.toString(clock.instant().getEpochSecond()));
-        var request = new SignedRequest("GET", address.getAuthority(), parameters);
-        parameters.put("Signature", new HttpSignature().sign(credential, request, PATH));
-        return address + PATH + "?" + query(parameters);
-    }
 
-    private static String query(Map<String, String> parameters) {
-        return parameters.entrySet().stream()
-                .map(parameter -> parameter.getKey() + "=" + URLEncoder.encode(parameter.getValue(), UTF_8))
-                .collect(Collectors.joining("&"));
+        return address + PATH + "?"
+                + new HttpSignature().signedForm(credential, "GET", address.resolve(PATH), parameters);
     }
 }

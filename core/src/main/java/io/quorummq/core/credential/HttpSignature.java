@@ -5,11 +5,17 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorummq.core.credential.SignedRequest.LeftOut;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.Base64;
 import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
@@ -93,5 +99,17 @@ public final class HttpSignature {
             }
             return mac.doFinal(text);
         }
+    }
+
+    /** The request's parameters and their signature, encoded for a query or a body. */
+    public String signedForm(Credential credential, String method, URI address, Map<String, String> unsigned) {
+        var parameters = new TreeMap<>(unsigned);
+        parameters.put(
+                "Signature",
+                sign(credential, new SignedRequest(method, address.getAuthority(), unsigned), address.getPath()));
+        return parameters.entrySet().stream()
+                .map(parameter ->
+                        parameter.getKey() + "=" + URLEncoder.encode(parameter.getValue(), StandardCharsets.UTF_8))
+                .collect(Collectors.joining("&"));
     }
 }

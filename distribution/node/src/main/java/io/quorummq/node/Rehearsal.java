@@ -1,37 +1,22 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.node;
 
-import io.quorummq.core.Limits;
 import io.quorummq.core.artemis.BrokerConfiguration;
 import io.quorummq.core.credential.Credential;
-import io.quorummq.core.message.Delivery;
-import io.quorummq.core.message.NewMessage;
 import io.quorummq.core.message.QueueName;
-import io.quorummq.core.queue.AttributeChanges;
-import io.quorummq.core.queue.CmqQueue;
-import io.quorummq.core.queue.Queues;
 import io.quorummq.replication.artemis.ReplicatedStorage;
 import io.quorummq.replication.leadership.LeaderFiles;
 import io.quorummq.replication.leadership.RehearsalLeadership;
-import jakarta.jms.ConnectionFactory;
-import jakarta.jms.JMSContext;
-import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
-import java.time.Duration;
 import java.time.InstantSource;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
-import org.apache.qpid.jms.JmsConnectionFactory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,9 +26,10 @@ import org.slf4j.LoggerFactory;
  */
 final class Rehearsal {
     private static final Logger LOG = LoggerFactory.getLogger(Rehearsal.class);
-    private static final int CMQ_MESSAGES = 40;
-    private static final int JMS_MESSAGES = 1000;
-    private static final int BODY_BYTES = 1024;
+    /** The first time loads the classes of everything, and should be over before this node is needed; the others have code compiled. */
+    private static final int MESSAGES_FIRST = 10;
+
+    private static final int MESSAGES = 600;
     private static final int WAIT_SECONDS_MAX = 30;
 
     private final Path data;
@@ -75,7 +61,9 @@ final class Rehearsal {
                     awaitFiles(shard);
                     if (shard.serving().isEmpty()) {
                         perform(() -> {
-                            awaitFiles(shard);
+                            if (shard.raft().isInstalling()) {
+                                awaitFiles(shard);
+                            }
                             return shard.otherLeader().isPresent();
                         });
                     }
@@ -101,7 +89,7 @@ final class Rehearsal {
     /**
      * What goes wrong here is logged and harms nobody.
      *
-     * @param wanted asked before each time that this leads; the rehearsal ends early once it says no
+     * @param wanted asked before each message; the rehearsal ends early once it says no
      */
     void perform(BooleanSupplier wanted) {
         var scratch = data.resolve("rehearsal");
@@ -127,14 +115,14 @@ final class Rehearsal {
         var times = 0;
         try (var files = new RehearsalLeadership(scratch, clock, System::nanoTime)) {
             for (; times < timesMax && wanted.getAsBoolean(); times++) {
-                serve(scratch, new LeaderFiles(files.leadership(), files.store()), new QueueName("rehearsal-" + times));
+                serve(scratch, new LeaderFiles(files.leadership(), files.store()), times, wanted);
                 files.leadership().log().barrier().get(WAIT_SECONDS_MAX, TimeUnit.SECONDS);
             }
         }
         return times;
     }
 
-    private void serve(Path scratch, LeaderFiles files, QueueName name) throws Exception {
+    private void serve(Path scratch, LeaderFiles files, int time, BooleanSupplier wanted) throws Exception {
         var credential = Credential.generate(random);
         try (var broker = new ActiveBroker(
                 configuration.again().secluded(),
@@ -144,46 +132,8 @@ final class Rehearsal {
                 random,
                 () -> true)) {
             broker.start();
-            var queues = new Queues(() -> Optional.of(broker.broker()), Limits.DEFAULT);
-            var queue = queues.create(name, AttributeChanges.none())
-                    .toCompletableFuture()
-                    .get(WAIT_SECONDS_MAX, TimeUnit.SECONDS);
-            for (int i = 0; i < CMQ_MESSAGES; i++) {
-                passThrough(queue);
-            }
-            converse(
-                    new JmsConnectionFactory("amqp://127.0.0.1:" + broker.port(BrokerConfiguration.SECLUDED)
-                            + "?jms.forceAsyncSend=true"),
-                    credential);
-        }
-    }
-
-    private static void passThrough(CmqQueue queue) throws ExecutionException, InterruptedException, TimeoutException {
-        var message = new NewMessage("rehearsal", Duration.ZERO);
-        var sent = queue.send(Collections.nCopies(2, message)).toCompletableFuture();
-        sent.get(WAIT_SECONDS_MAX, TimeUnit.SECONDS);
-        var received = queue.receive(2, Duration.ofSeconds(1)).get(WAIT_SECONDS_MAX, TimeUnit.SECONDS);
-        var handles = received.stream().map(Delivery::handle).toList();
-        queue.delete(handles).toCompletableFuture().get(WAIT_SECONDS_MAX, TimeUnit.SECONDS);
-    }
-
-    /** As clients do who come all at once when a leader has died, and send what they have kept; half of it waits for the next leader. */
-    private static void converse(ConnectionFactory factory, Credential credential)
-            throws JMSException, InterruptedException {
-        var body = new byte[BODY_BYTES];
-        var arrived = new CountDownLatch(JMS_MESSAGES);
-        try (var receiving = factory.createContext(credential.secretId(), credential.secretKey());
-                var sending = receiving.createContext(JMSContext.AUTO_ACKNOWLEDGE)) {
-            var queue = receiving.createQueue("rehearsal-jms");
-            var waiting = receiving.createQueue("rehearsal-backlog");
-            receiving.createConsumer(queue).setMessageListener(message -> arrived.countDown());
-            var producer = sending.createProducer();
-            for (int i = 0; i < JMS_MESSAGES; i++) {
-                producer.send(queue, body).send(waiting, body);
-            }
-            if (!arrived.await(WAIT_SECONDS_MAX, TimeUnit.SECONDS)) {
-                throw new JMSException(arrived.getCount() + " messages did not arrive");
-            }
+            new RehearsalClients(broker, credential, clock, random, wanted)
+                    .visit(new QueueName("rehearsal-" + time), time == 0 ? MESSAGES_FIRST : MESSAGES);
         }
     }
 

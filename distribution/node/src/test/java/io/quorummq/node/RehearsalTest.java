@@ -18,10 +18,11 @@ final class RehearsalTest {
     @Test
     void aFollowerLeadsOnScratchFilesUntilItIsNotWantedAnyMore() throws Exception {
         var configuration = BrokerConfiguration.read(Path.of("..", "..", "etc", "broker.xml"), directory);
-        var rehearsal = new Rehearsal(directory, configuration, InstantSource.system(), new SecureRandom(), 3);
+        var rehearsal = new Rehearsal(directory, configuration, InstantSource.system(), new SecureRandom(), 2);
         var asked = new AtomicInteger();
 
         assertThat(rehearsal.play(directory.resolve("scratch"), () -> asked.getAndIncrement() < 2))
-                .isEqualTo(2);
+                .isEqualTo(1);
+        assertThat(rehearsal.play(directory.resolve("again"), () -> true)).isEqualTo(2);
     }
 }

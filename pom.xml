@@ -478,6 +478,8 @@
             <arg>-XDcompilePolicy=simple</arg>
             <arg>--should-stop=ifError=FLOW</arg>
             <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+            <!-- else each place that joins texts has classes made when it first runs: while a node starts or takes over -->
+            <arg>-XDstringConcat=inline</arg>
             <arg>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.*</arg>
           </compilerArgs>
           <annotationProcessorPaths>

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.OptionalDouble;
 import java.util.OptionalLong;
+import java.util.stream.IntStream;
 
 /**
  * What every round of a run does; one bad value refuses the run with its name, the value and what is allowed.
@@ -73,6 +74,13 @@ record BenchSettings(
 
     String queueOf(int worker) {
         return queues.get(worker % queues.size());
+    }
+
+    /** Its share, where there are more queues than such workers. */
+    List<String> queuesOf(int worker, int workers) {
+        return IntStream.iterate(worker, next -> next == worker || next < queues.size(), next -> next + workers)
+                .mapToObj(this::queueOf)
+                .toList();
     }
 
     private static void within(String option, long value, long least, long most) {

@@ -20,7 +20,6 @@ final class JmsConsumer extends ThreadWorker {
     private final Connection connection;
     private final MessageConsumer consumer;
     private final Load load;
-    private final byte[] stamp = new byte[Stamp.BYTES];
 
     JmsConsumer(Connection connection, Load load, int index) throws JMSException {
         super("consumer-" + index, load.meter());
@@ -59,11 +58,12 @@ final class JmsConsumer extends ThreadWorker {
         }
     }
 
-    private Optional<Stamp> stampOf(Message message) throws JMSException {
+    static Optional<Stamp> stampOf(Message message) throws JMSException {
         if (message instanceof TextMessage text) {
             var body = text.getText();
             return body == null ? Optional.empty() : Stamp.of(body);
         }
+        var stamp = new byte[Stamp.BYTES];
         if (message instanceof BytesMessage bytes && bytes.readBytes(stamp) == stamp.length) {
             return Stamp.of(new String(stamp, US_ASCII));
         }

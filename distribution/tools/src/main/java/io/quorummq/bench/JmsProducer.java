@@ -10,16 +10,18 @@ import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/** Sends persistent messages to one queue, with a window of unconfirmed ones. */
+/** Sends persistent messages to its queues in turn, with a window of unconfirmed ones. */
 final class JmsProducer extends ThreadWorker {
     private static final long CONFIRM_SECONDS_MAX = 30;
 
     private final Connection connection;
     private final Session session;
-    private final MessageProducer producer;
+    private final List<MessageProducer> producers = new ArrayList<>();
     private final Load load;
     private final int index;
     private final Semaphore window;
@@ -30,13 +32,16 @@ final class JmsProducer extends ThreadWorker {
         super("producer-" + index, load.meter());
         this.connection = connection;
         this.session = connection.createSession(Session.AUTO_ACKNOWLEDGE);
-        this.producer =
-                session.createProducer(session.createQueue(load.settings().queueOf(index)));
+
         this.load = load;
         this.index = index;
         this.delayed = load.delays().range().isPresent();
         this.window = new Semaphore(load.settings().outstanding());
-        producer.setDeliveryMode(DeliveryMode.PERSISTENT);
+        for (var queue : load.settings().queuesOf(index, load.settings().producers())) {
+            var producer = session.createProducer(session.createQueue(queue));
+            producer.setDeliveryMode(DeliveryMode.PERSISTENT);
+            producers.add(producer);
+        }
     }
 
     @Override
@@ -61,6 +66,7 @@ final class JmsProducer extends ThreadWorker {
     }
 
     private void send(long number, long due, boolean async) throws JMSException {
+        var producer = producers.get((int) (number % producers.size()));
         var timing = load.timing(index, number, 1, due);
         var message = message(load.body(index, number, timing));
         if (delayed) {

@@ -54,7 +54,10 @@ final class JmsWorkers implements Workers {
 
     @Override
     public Worker consumer(int index) throws JMSException {
-        return new JmsConsumer(connected(consumers), load, index);
+        var queues = load.settings().queuesOf(index, load.settings().consumers());
+        return queues.size() == 1
+                ? new JmsConsumer(connected(consumers), load, index)
+                : new JmsListener(connected(consumers), load, index, queues);
     }
 
     @Override

@@ -95,15 +95,16 @@ class BenchCommandTest {
         }
     }
 
-    @Test
-    void aRateAndATimeBoundARun() throws Exception {
+    @ParameterizedTest
+    @ValueSource(ints = {2, 7})
+    void aRateAndATimeBoundARun(int queues) throws Exception {
         try (var broker = new PlainArtemis()) {
             int code = run(
                     "--endpoint=amqp://127.0.0.1:" + broker.port(),
                     "--rate=100",
                     "--duration=1",
                     "--warm-up=1",
-                    "--queues=2",
+                    "--queues=" + queues,
                     "--producers=2",
                     "--consumers=2",
                     "--json");

@@ -114,7 +114,9 @@ class LeaseLimitTest {
             var received = waiting.stream().mapToInt(LeaseLimitTest::answered).sum();
             assertThat(received).isBetween(1, BOUND);
             assertThat(engine.gate().table().leased()).isEqualTo(received);
-            assertThat(engine.counts("orders").active()).isEqualTo(32 - received);
+            // a refused receive is answered before its messages are back
+            await().untilAsserted(
+                            () -> assertThat(engine.counts("orders").active()).isEqualTo(32 - received));
         }
     }
 

@@ -43,7 +43,9 @@ public final class CmqHttpServer implements AutoCloseable {
     public CmqHttpServer(RestSettings settings, Requests requests, Credentials credentials, InstantSource clock) {
         this.settings = settings;
         this.requests = requests;
-        this.server = new Server(new HttpThreads(settings.maxThreads()));
+        // each endpoint keeps one to accept and one to select
+        this.server = new Server(
+                new HttpThreads(settings.maxThreads() + 2 * settings.endpoints().size()));
         var answers = new JsonAnswers(settings.gatewayErrors());
         var authentication = new Authentication(credentials, clock, settings.timestampWindow());
         var resources = new JerseyResources(new CmqResource(requests, authentication, answers));

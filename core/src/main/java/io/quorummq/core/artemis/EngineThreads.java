@@ -1,11 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis;
 
+import io.quorummq.core.artemis.selector.CoreSelectors;
 import io.quorummq.core.thread.FewAwakePool;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.apache.activemq.artemis.api.core.TransportConfiguration;
+import org.apache.activemq.artemis.core.config.Configuration;
 import org.apache.activemq.artemis.core.remoting.impl.netty.NettyAcceptorFactory;
 import org.apache.activemq.artemis.core.remoting.impl.netty.TransportConstants;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
@@ -23,7 +26,7 @@ final class EngineThreads {
 
     private final ExecutorService pool;
 
-    /** For a server that has not started. */
+    /** For a server that has not started, and has no plugins of ours yet. */
     EngineThreads(ActiveMQServer server) {
         var configuration = server.getConfiguration();
         var most = configuration.getThreadPoolMaxSize();
@@ -31,7 +34,22 @@ final class EngineThreads {
                 FewAwakePool.HALF_THE_PROCESSORS,
                 most < 0 ? Integer.MAX_VALUE : most,
                 new ActiveMQThreadFactory(configuration.getName(), true, EngineThreads.class.getClassLoader()));
-        server.getServiceRegistry().setExecutorService(pool);
+        if (!hasForeignCode(configuration)) {
+            server.getServiceRegistry().setExecutorService(pool);
+            limitNetworkThreads(configuration);
+        }
+    }
+
+    /** It may wait for a database with each message, which looks like work from outside: then Artemis keeps its many threads. */
+    private static boolean hasForeignCode(Configuration configuration) {
+        return !configuration.getBrokerPlugins().isEmpty()
+                || !configuration.getOutgoingInterceptorClassNames().isEmpty()
+                || !List.of(CoreSelectors.class.getName()).containsAll(configuration.getIncomingInterceptorClassNames())
+                || configuration.getDivertConfigurations().stream()
+                        .anyMatch(divert -> divert.getTransformerConfiguration() != null);
+    }
+
+    private static void limitNetworkThreads(Configuration configuration) {
         // the settings are part of an acceptor's hash
         var acceptors = new LinkedHashSet<TransportConfiguration>();
         for (var acceptor : configuration.getAcceptorConfigurations()) {

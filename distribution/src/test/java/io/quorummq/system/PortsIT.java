@@ -123,6 +123,17 @@ class PortsIT {
     }
 
     @Test
+    void aSaslFrameThatCannotBeReadEndsItsConnectionAndKeepsNoThread() throws Exception {
+        for (int i = 0; i < 8; i++) {
+            try (var socket = open(Port.AMQP)) {
+                // a frame of no length, and more than a parser's buffer holds
+                sendWhatItTakes(socket, SASL_HEADER, new byte[256 << 10]);
+                assertThat(isEnded(socket, Duration.ofSeconds(15))).isTrue();
+            }
+        }
+    }
+
+    @Test
     void aCorePacketBeforeTheLoginIsNotServed() throws Exception {
         for (byte type : new byte[] {40, 50, 61, 71, 77, 34}) { // create, delete and send of a session, among others
             var packet = ByteBuffer.allocate(4 + 1 + 8 + 64)

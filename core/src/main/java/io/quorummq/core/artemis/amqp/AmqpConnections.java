@@ -26,6 +26,7 @@ public final class AmqpConnections implements ActiveMQServerConnectionPlugin {
             context.addEventHandler(new LinkRouting(context));
             context.addEventHandler(new Transactions(context));
             context.addEventHandler(new IdleTimeouts(context));
+            context.runNow(new BrokenHandshake(amqp));
         }
     }
 }

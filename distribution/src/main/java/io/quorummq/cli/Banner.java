@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cli;
 
-
 import io.quorummq.config.Home;
 import io.quorummq.config.ShellWord;
 import io.quorummq.core.credential.Credential;

@@ -5,7 +5,6 @@ import java.util.function.BiConsumer;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
-import org.apache.activemq.artemis.core.transaction.impl.TransactionImpl;
 import org.apache.activemq.artemis.protocol.amqp.exceptions.ActiveMQAMQPException;
 import org.apache.activemq.artemis.protocol.amqp.exceptions.ActiveMQAMQPIllegalStateException;
 import org.apache.activemq.artemis.protocol.amqp.logger.ActiveMQAMQPProtocolMessageBundle;
@@ -13,10 +12,12 @@ import org.apache.activemq.artemis.protocol.amqp.proton.AMQPConnectionContext;
 import org.apache.activemq.artemis.protocol.amqp.proton.AMQPSessionContext;
 import org.apache.activemq.artemis.protocol.amqp.proton.ProtonServerSenderContext;
 import org.apache.activemq.artemis.protocol.amqp.proton.transaction.ProtonTransactionImpl;
+import org.apache.qpid.proton.amqp.messaging.Accepted;
 import org.apache.qpid.proton.amqp.messaging.Modified;
 import org.apache.qpid.proton.amqp.messaging.Rejected;
 import org.apache.qpid.proton.amqp.transaction.TransactionalState;
 import org.apache.qpid.proton.amqp.transport.DeliveryState;
+import org.apache.qpid.proton.amqp.transport.ErrorCondition;
 import org.apache.qpid.proton.engine.Delivery;
 import org.apache.qpid.proton.engine.Sender;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +32,7 @@ final class DrainingSender extends ProtonServerSenderContext {
     private static final int FRUITLESS_ROUNDS_MAX = 1_000;
 
     private final BiConsumer<ServerConsumer, MessageReference> refusals;
+    private final SettledAcks acks;
     private boolean isAnswerAwaited;
     private boolean isDraining;
     private int creditBefore;
@@ -45,6 +47,7 @@ final class DrainingSender extends ProtonServerSenderContext {
             BiConsumer<ServerConsumer, MessageReference> refusals) {
         super(connection, sender, session, session.getSessionSPI());
         this.refusals = refusals;
+        this.acks = new SettledAcks(connection, session.getSessionSPI());
     }
 
     @Override
@@ -58,28 +61,36 @@ final class DrainingSender extends ProtonServerSenderContext {
             refusals.accept(getBrokerConsumer(), ref);
         }
         isAnswerAwaited = !delivery.remotelySettled();
+        if (isAnswerAwaited || !(state instanceof Accepted)) {
+            acks.commit();
+        }
         super.onMessage(delivery);
     }
 
-    /** A client that has settled waits for nothing, so its acknowledgement may go to the disks with the next send. */
     @Override
     protected void doAck(Message message) throws ActiveMQAMQPIllegalStateException {
         if (isAnswerAwaited) {
             super.doAck(message);
             return;
         }
-        var own = new TransactionImpl(sessionSPI.getStorageManager()).setAsync(true);
         try {
-            try {
-                getBrokerConsumer().individualAcknowledge(own, message.getMessageID());
-            } finally {
-                // rolls back what has failed
-                own.commit();
-            }
+            acks.add(getBrokerConsumer(), message);
         } catch (Exception e) {
             throw ActiveMQAMQPProtocolMessageBundle.BUNDLE.errorAcknowledgingMessage(
                     message.toString(), e.getMessage());
         }
+    }
+
+    @Override
+    public void close(boolean isByClient) throws ActiveMQAMQPException {
+        acks.commit();
+        super.close(isByClient);
+    }
+
+    @Override
+    public void close(ErrorCondition condition) throws ActiveMQAMQPException {
+        acks.commit();
+        super.close(condition);
     }
 
     private static boolean isRefusal(@Nullable DeliveryState state) {

@@ -138,7 +138,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
                 new SharedAddresses(),
                 new CommittedSends(),
                 new FederatedMessages(server),
-                new AmqpConnections(Refusals::refuse));
+                new AmqpConnections(Refusals::refuse, settings.readCoalescing()));
     }
 
     /**

@@ -21,6 +21,7 @@ import java.util.Map;
  * @param delayedBytesMax most bytes of memory that delayed messages of all queues together may take; the others are on pages
  * @param delayMax the longest delay of a message, whatever protocol it comes by
  * @param ageScan how often messages that grew too old are looked for
+ * @param readCoalescing how often an AMQP client that streams is read; zero: at once
  * @param pushedBytesMax how much may wait for one HTTP endpoint; beyond that the oldest messages are given up
  * @param rewindDiskMax how much of the disk consumed messages of all queues may take that are kept for a rewind
  * @param asSent addresses, or beginnings of addresses that end with {@code *}, whose messages are stored durably only if
@@ -35,6 +36,7 @@ public record EngineSettings(
         long delayedBytesMax,
         Duration delayMax,
         Duration ageScan,
+        Duration readCoalescing,
         long pushedBytesMax,
         long rewindDiskMax,
         List<String> asSent,
@@ -49,6 +51,7 @@ public record EngineSettings(
             Math.max(64L << 20, Runtime.getRuntime().maxMemory() / 8),
             Duration.ofDays(366),
             Duration.ofSeconds(1),
+            Duration.ofMillis(5),
             1L << 30,
             16L << 30,
             List.of(),
@@ -71,6 +74,7 @@ public record EngineSettings(
                 fromOne(read, "delayed-bytes-max", DEFAULT.delayedBytesMax),
                 read.seconds("delay-seconds-max", DEFAULT.delayMax, 1, Long.MAX_VALUE),
                 read.seconds("age-scan-seconds", DEFAULT.ageScan, 1, Long.MAX_VALUE),
+                Duration.ofMillis(read.number("read-coalescing-millis", DEFAULT.readCoalescing.toMillis(), 0, 100)),
                 fromOne(read, "pushed-bytes-max", DEFAULT.pushedBytesMax),
                 fromOne(read, "rewind-disk-max", DEFAULT.rewindDiskMax),
                 read.list("as-sent-addresses"),

@@ -46,6 +46,7 @@ class AmqpClientTest {
                         standard.delayedBytesMax(),
                         standard.delayMax(),
                         standard.ageScan(),
+                        standard.readCoalescing(),
                         standard.pushedBytesMax(),
                         standard.rewindDiskMax(),
                         List.of("as-sent", "fleeting.*"),

@@ -44,6 +44,7 @@ class EngineSettingsTest {
                         Map.entry("delayed-bytes-max", "6"),
                         Map.entry("delay-seconds-max", "7"),
                         Map.entry("age-scan-seconds", "8"),
+                        Map.entry("read-coalescing-millis", "0"),
                         Map.entry("pushed-bytes-max", "9"),
                         Map.entry("rewind-disk-max", "10"),
                         Map.entry("as-sent-addresses", "a, b.*"))))
@@ -56,6 +57,7 @@ class EngineSettingsTest {
                         6,
                         Duration.ofSeconds(7),
                         Duration.ofSeconds(8),
+                        Duration.ZERO,
                         9,
                         10,
                         List.of("a", "b.*"),

@@ -40,6 +40,7 @@ class LeaseLimitTest {
                 STANDARD.delayedBytesMax(),
                 STANDARD.delayMax(),
                 STANDARD.ageScan(),
+                STANDARD.readCoalescing(),
                 STANDARD.pushedBytesMax(),
                 STANDARD.rewindDiskMax(),
                 STANDARD.asSent(),

@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.amqp;
 
+import java.time.Duration;
 import java.util.function.BiConsumer;
+import org.apache.activemq.artemis.core.remoting.impl.netty.NettyConnection;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerConnectionPlugin;
@@ -11,9 +13,14 @@ import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 /** Gives every new AMQP connection our handlers, which come after Artemis' own at each event. */
 public final class AmqpConnections implements ActiveMQServerConnectionPlugin {
     private final BiConsumer<ServerConsumer, MessageReference> refusals;
+    private final Duration coalescing;
 
-    /** @param refusals learns which messages a consumer gives back and does not want again */
-    public AmqpConnections(BiConsumer<ServerConsumer, MessageReference> refusals) {
+    /**
+     * @param refusals learns which messages a consumer gives back and does not want again
+     * @param coalescing how often a client that streams is read; zero: at once
+     */
+    public AmqpConnections(BiConsumer<ServerConsumer, MessageReference> refusals, Duration coalescing) {
+        this.coalescing = coalescing;
         this.refusals = refusals;
     }
 
@@ -26,6 +33,9 @@ public final class AmqpConnections implements ActiveMQServerConnectionPlugin {
             context.addEventHandler(new LinkRouting(context));
             context.addEventHandler(new Transactions(context));
             context.addEventHandler(new IdleTimeouts(context));
+            if (!coalescing.isZero() && amqp.getTransportConnection() instanceof NettyConnection netty) {
+                context.addEventHandler(new ReadCoalescing(context, netty.getChannel(), coalescing));
+            }
             context.runNow(new BrokenHandshake(amqp));
         }
     }

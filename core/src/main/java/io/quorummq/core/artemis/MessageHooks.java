@@ -36,7 +36,13 @@ final class MessageHooks {
     }
 
     boolean areOf(List<ActiveMQServerMessagePlugin> now) {
-        return now.equals(plugins);
+        // plugins are added at the end, so every change shows there or in their number
+        var size = plugins.size();
+        try {
+            return now.size() == size && (size == 0 || now.get(size - 1) == plugins.get(size - 1));
+        } catch (IndexOutOfBoundsException removedMeanwhile) {
+            return false;
+        }
     }
 
     /** As in Artemis, a plugin refuses by an {@link ActiveMQException}; any other failure is logged. */

@@ -1,11 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.security;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import javax.security.auth.Subject;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.security.CheckType;
 import org.apache.activemq.artemis.core.security.SecurityAuth;
 import org.apache.activemq.artemis.core.security.SecurityStore;
+import org.apache.activemq.artemis.core.security.impl.SecurityStoreImpl;
 import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * it, as the key of a cache that is off. Nothing is remembered, so a changed credential or setting counts at once.
  */
 public final class SessionSecurity implements SecurityStore {
+    private static final VarHandle SUCCESSES = successes();
+
     private final SecurityStore artemis;
     private final CredentialSecurityManager credentials;
 
@@ -27,6 +32,8 @@ public final class SessionSecurity implements SecurityStore {
             throws Exception {
         if (type != CheckType.SEND || queue != null || !credentials.maySend(session, address)) {
             artemis.check(address, queue, type, session);
+        } else {
+            SUCCESSES.getAndAdd((SecurityStoreImpl) artemis, 1L);
         }
     }
 
@@ -90,5 +97,15 @@ public final class SessionSecurity implements SecurityStore {
     @Override
     public long getAuthorizationFailureCount() {
         return artemis.getAuthorizationFailureCount();
+    }
+
+    /** Artemis' metrics and management read its own count. */
+    private static VarHandle successes() {
+        try {
+            return MethodHandles.privateLookupIn(SecurityStoreImpl.class, MethodHandles.lookup())
+                    .findVarHandle(SecurityStoreImpl.class, "authorizationSuccessCount", long.class);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("this Artemis counts authorizations otherwise", e);
+        }
     }
 }

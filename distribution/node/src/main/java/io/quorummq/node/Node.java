@@ -209,6 +209,7 @@ public final class Node implements AutoCloseable {
     private void startCmq() {
         try {
             cmq.start();
+            LOG.info("CMQ API at {}", cmqEndpoints());
         } catch (EndpointException e) {
             throw new ConfigurationException(
                     "CMQ HTTP: " + e.getMessage() + "; move it by " + Port.CMQ.option() + " or --port-offset", e);

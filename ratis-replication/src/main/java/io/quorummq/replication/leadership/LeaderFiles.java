@@ -32,7 +32,7 @@ public final class LeaderFiles {
 
     private final LogWriter log;
     private final Store store;
-    private final NavigableMap<FileName, LeaderFile> names = new ConcurrentSkipListMap<>();
+    private final NavigableMap<String, LeaderFile> names = new ConcurrentSkipListMap<>();
     private FileId nextId;
 
     /** The view at the beginning of a leadership, when everything of earlier terms has been applied. */
@@ -45,30 +45,30 @@ public final class LeaderFiles {
         this.store = store;
         var table = store.table();
         nextId = table.nextId();
-        table.names().forEach((name, id) -> names.put(name, new LeaderFile(this, id, name, table.length(id))));
+        table.names().forEach((name, id) -> names.put(name.value(), new LeaderFile(this, id, name, table.length(id))));
     }
 
     /** The file of this name. */
     public Optional<LeaderFile> find(FileName name) {
-        return Optional.ofNullable(names.get(name));
+        return Optional.ofNullable(names.get(name.value()));
     }
 
     /** All names that begin so, in order. */
     public List<FileName> list(String prefix) {
-        return names.keySet().stream()
-                .filter(name -> name.value().startsWith(prefix))
+        return names.subMap(prefix, prefix + Character.MAX_VALUE).keySet().stream()
+                .map(FileName::new)
                 .toList();
     }
 
     /** A new, empty file. */
     public LeaderFile create(FileName name) throws IOException {
         synchronized (names) {
-            if (names.containsKey(name)) {
+            if (names.containsKey(name.value())) {
                 throw new FileAlreadyExistsException(name.value());
             }
             var file = new LeaderFile(this, nextId, name, 0);
             append(new FileOperation.Create(file.id(), name), LeaderFile.UNHEARD);
-            names.put(name, file);
+            names.put(name.value(), file);
             nextId = nextId.next();
             return file;
         }
@@ -77,7 +77,7 @@ public final class LeaderFiles {
     /** The file of this name, made if there is none. */
     public LeaderFile findOrCreate(FileName name) throws IOException {
         synchronized (names) {
-            var known = names.get(name);
+            var known = names.get(name.value());
             return known == null ? create(name) : known;
         }
     }
@@ -86,8 +86,8 @@ public final class LeaderFiles {
         synchronized (names) {
             file.requireLive();
             append(new FileOperation.Rename(file.id(), name), callback);
-            names.remove(file.name(), file);
-            var replaced = names.put(name, file);
+            names.remove(file.name().value(), file);
+            var replaced = names.put(name.value(), file);
             file.renamed(name);
             if (replaced != null && replaced != file) {
                 replaced.deleted();
@@ -97,9 +97,9 @@ public final class LeaderFiles {
 
     void delete(LeaderFile file) throws IOException {
         synchronized (names) {
-            if (names.get(file.name()) == file) {
+            if (names.get(file.name().value()) == file) {
                 append(new FileOperation.Delete(file.id()), LeaderFile.UNHEARD);
-                names.remove(file.name());
+                names.remove(file.name().value());
                 file.deleted();
             }
         }
@@ -114,7 +114,7 @@ public final class LeaderFiles {
         var replaced = new CompletableFuture<Void>();
         synchronized (names) {
             var replacement = new FileName(name.value() + REPLACEMENT);
-            var leftOver = names.get(replacement);
+            var leftOver = names.get(replacement.value());
             if (leftOver != null) {
                 delete(leftOver);
             }

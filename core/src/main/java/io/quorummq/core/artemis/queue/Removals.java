@@ -60,13 +60,20 @@ public final class Removals {
 
     /** Looks for messages that grew too old, on the queue's own thread. */
     public void scanAges() {
+        if (!isPaging() && queue.getMessageCount() == 0) {
+            return;
+        }
         queue.getExecutor().execute(() -> {
             removeFromHead();
-            var pages = queue.getPageSubscription();
-            if (pages != null && pages.isStorePaging()) {
+            if (isPaging()) {
                 queue.forceDelivery();
             }
         });
+    }
+
+    private boolean isPaging() {
+        var pages = queue.getPageSubscription();
+        return pages != null && pages.isStorePaging();
     }
 
     /**

@@ -47,6 +47,10 @@ public final class RewindEngine implements EnginePart, ActiveMQServerQueuePlugin
     private final RewindDisk disk;
     private final BooleanSupplier areAllUpgraded;
     private final Map<Long, PageRetention> retentions = new ConcurrentHashMap<>();
+
+    /** Those that keep something, or are to: the others, which may be many, are not looked at each second. */
+    private final Map<Long, PageRetention> inUse = new ConcurrentHashMap<>();
+
     private final Set<Long> orphans = new HashSet<>();
     private volatile boolean isLoaded;
     private @Nullable ScheduledFuture<?> next;
@@ -77,11 +81,14 @@ public final class RewindEngine implements EnginePart, ActiveMQServerQueuePlugin
         var seekable = new SeekablePages(pages);
         var retention = new PageRetention(server.getStorageManager(), seekable, context.clock());
         retentions.put(pages.getId(), retention);
-        keep(retention, context.part(QueueRecords.class).rewindOf(queue.getName()));
+        keep(pages.getId(), retention, context.part(QueueRecords.class).rewindOf(queue.getName()));
         return seekable;
     }
 
-    private void keep(PageRetention retention, Duration time) {
+    private void keep(long queueId, PageRetention retention, Duration time) {
+        if (!time.isZero()) {
+            inUse.put(queueId, retention);
+        }
         if (!time.isZero() && !areAllUpgraded.getAsBoolean()) {
             return; // an older leader would delete the pages
         }
@@ -99,7 +106,7 @@ public final class RewindEngine implements EnginePart, ActiveMQServerQueuePlugin
     public void settle(GateQueue queue) {
         var retention = retentions.get(queue.getID());
         if (retention != null) {
-            keep(retention, rewindOf(queue));
+            keep(queue.getID(), retention, rewindOf(queue));
         }
     }
 
@@ -122,6 +129,7 @@ public final class RewindEngine implements EnginePart, ActiveMQServerQueuePlugin
             orphans.add(record.id);
         } else {
             retention.loaded(page);
+            inUse.put(page.queueId(), retention);
         }
     }
 
@@ -132,6 +140,7 @@ public final class RewindEngine implements EnginePart, ActiveMQServerQueuePlugin
             orphans.add(record.id);
         } else {
             retention.loaded(left);
+            inUse.put(left.queueId(), retention);
         }
     }
 
@@ -160,11 +169,13 @@ public final class RewindEngine implements EnginePart, ActiveMQServerQueuePlugin
 
     private void maintain() {
         try {
-            disk.check(retentions.values(), server.getPagingManager());
+            disk.check(inUse.values(), server.getPagingManager());
         } catch (RejectedExecutionException stopping) {
             return;
         }
-        for (var queue : context.queues().all()) {
+        for (var queue : inUse.keySet().stream()
+                .flatMap(id -> context.queues().find(id).stream())
+                .toList()) {
             var retention = retentions.get(queue.getID());
             if (retention != null && retention.isOn()) {
                 try {
@@ -236,6 +247,7 @@ public final class RewindEngine implements EnginePart, ActiveMQServerQueuePlugin
             boolean checkConsumerCount,
             boolean removeConsumers,
             boolean autoDeleteAddress) {
+        inUse.remove(queue.getID());
         var retention = retentions.remove(queue.getID());
         if (retention != null) {
             try {

@@ -7,20 +7,26 @@ import jakarta.jms.Message;
 import jakarta.jms.Session;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
-/** Receives from several queues in one session, and acknowledges each message. */
+/** Receives from several queues in one session, and acknowledges as the settings say. */
 final class JmsListener extends ThreadWorker {
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final Connection connection;
     private final Load load;
+    private final int acknowledgeEvery;
+    private long received;
+    private volatile @Nullable Message last;
 
     JmsListener(Connection connection, Load load, int index, List<String> queues) throws JMSException {
         super("consumer-" + index, load.meter());
         this.connection = connection;
         this.load = load;
+        this.acknowledgeEvery = load.settings().acknowledgeEvery();
         connection.stop();
-        var session = connection.createSession(Session.AUTO_ACKNOWLEDGE);
+        var session =
+                connection.createSession(acknowledgeEvery == 1 ? Session.AUTO_ACKNOWLEDGE : Session.CLIENT_ACKNOWLEDGE);
         for (var queue : queues) {
             session.createConsumer(session.createQueue(queue)).setMessageListener(this::received);
         }
@@ -29,6 +35,10 @@ final class JmsListener extends ThreadWorker {
     private void received(Message message) {
         try {
             load.received(JmsConsumer.stampOf(message));
+            last = message;
+            if (acknowledgeEvery > 1 && ++received % acknowledgeEvery == 0) {
+                message.acknowledge();
+            }
         } catch (JMSException e) {
             failed(e);
         }
@@ -39,6 +49,11 @@ final class JmsListener extends ThreadWorker {
         connection.start();
         while (load.receiving()) {
             load.clock().waitUntil(load.clock().now() + LOOK_NANOS);
+        }
+        connection.stop();
+        var rest = last;
+        if (acknowledgeEvery > 1 && rest != null) {
+            rest.acknowledge();
         }
     }
 

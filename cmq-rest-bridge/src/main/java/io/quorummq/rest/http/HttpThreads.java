@@ -3,6 +3,7 @@ package io.quorummq.rest.http;
 
 import io.quorummq.core.thread.DaemonThreads;
 import io.quorummq.core.thread.FewAwakePool;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.eclipse.jetty.util.component.AbstractLifeCycle;
 import org.eclipse.jetty.util.thread.ThreadPool;
@@ -49,9 +50,6 @@ final class HttpThreads extends AbstractLifeCycle implements ThreadPool {
 
     @Override
     protected void doStop() throws InterruptedException {
-        pool.shutdown();
-        if (!pool.awaitTermination(STOP_SECONDS_MAX, TimeUnit.SECONDS)) {
-            pool.shutdownNow();
-        }
+        pool.end(Duration.ofSeconds(STOP_SECONDS_MAX));
     }
 }

@@ -3,10 +3,9 @@ package io.quorummq.core.artemis;
 
 import io.quorummq.core.artemis.selector.CoreSelectors;
 import io.quorummq.core.thread.FewAwakePool;
+import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.TimeUnit;
 import org.apache.activemq.artemis.api.core.TransportConfiguration;
 import org.apache.activemq.artemis.core.config.Configuration;
 import org.apache.activemq.artemis.core.remoting.impl.netty.NettyAcceptorFactory;
@@ -24,7 +23,7 @@ final class EngineThreads {
     /** Artemis takes three for each processor. Not one alone: it waits while a client's queue is made. */
     private static final int NETWORK_THREADS = Math.max(2, Runtime.getRuntime().availableProcessors());
 
-    private final ExecutorService pool;
+    private final FewAwakePool pool;
 
     /** For a server that has not started, and has no plugins of ours yet. */
     EngineThreads(ActiveMQServer server) {
@@ -64,12 +63,9 @@ final class EngineThreads {
 
     /** As Artemis ends a pool of its own. */
     void close() {
-        pool.shutdown();
         try {
-            if (!pool.awaitTermination(STOP_SECONDS_MAX, TimeUnit.SECONDS)) {
-                LOG.warn(
-                        "The engine's threads are interrupted, with {} tasks left",
-                        pool.shutdownNow().size());
+            if (!pool.end(Duration.ofSeconds(STOP_SECONDS_MAX))) {
+                LOG.warn("The engine's threads are interrupted after {} s", STOP_SECONDS_MAX);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

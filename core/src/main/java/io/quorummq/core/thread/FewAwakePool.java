@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.thread;
 
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -180,6 +181,16 @@ public final class FewAwakePool extends AbstractExecutorService {
             TimeUnit.NANOSECONDS.timedWait(this, end - System.nanoTime());
         }
         return isTerminated();
+    }
+
+    /** Shuts down, and interrupts what is not done after this time; answers whether all was done. */
+    public boolean end(Duration patience) throws InterruptedException {
+        shutdown();
+        var isDone = awaitTermination(patience.toNanos(), TimeUnit.NANOSECONDS);
+        if (!isDone) {
+            shutdownNow();
+        }
+        return isDone;
     }
 
     private enum State {

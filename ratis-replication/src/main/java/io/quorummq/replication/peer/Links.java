@@ -6,6 +6,8 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.conf.Parameters;
+import org.apache.ratis.grpc.GrpcTlsConfig;
+import org.apache.ratis.grpc.GrpcUtil;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.JdkSslContext;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
@@ -35,9 +37,9 @@ public final class Links {
     }
 
     /** @param tls null: connections in the clear */
-    Links(@Nullable TlsFiles tls) throws IOException {
-        forServer = tls == null ? null : tls.forServer();
-        forClient = tls == null ? null : tls.forClient();
+    Links(@Nullable GrpcTlsConfig tls) {
+        forServer = tls == null ? null : GrpcUtil.buildSslContextForServer(tls);
+        forClient = tls == null ? null : GrpcUtil.buildSslContextForClient(tls);
     }
 
     /** Those of the server that has these parameters. */

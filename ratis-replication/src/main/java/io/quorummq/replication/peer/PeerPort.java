@@ -26,7 +26,8 @@ public record PeerPort(PeerServices services, @Nullable TlsFiles tls) {
      */
     public Parameters raftParameters(UUID self) throws IOException {
         var parameters = new Parameters();
-        var links = new Links(tls);
+        var config = tls == null ? null : tls.config();
+        var links = new Links(config);
         parameters.put(Links.class.getName(), links, Links.class);
         GrpcConfigKeys.Server.setServicesCustomizer(
                 parameters,
@@ -34,8 +35,7 @@ public record PeerPort(PeerServices services, @Nullable TlsFiles tls) {
                         .protocolNegotiator(links.acceptor())
                         .intercept(new AddresseeCheck(self))
                         .callExecutor(new TakenAtOnce()));
-        if (tls != null) {
-            var config = tls.config();
+        if (config != null) {
             GrpcConfigKeys.TLS.setConf(parameters, config);
             GrpcConfigKeys.Server.setTlsConf(parameters, config);
             GrpcConfigKeys.Client.setTlsConf(parameters, config);

@@ -52,7 +52,7 @@ final class LinksTest {
     void framesOfAnySizeAreAnsweredUntilThePortCloses(boolean isTls) throws Exception {
         var tls = isTls ? new Authority().filesIn(directory) : null;
         echo(tls);
-        try (var link = new Links(tls).to(address)) {
+        try (var link = new Links(tls == null ? null : tls.config()).to(address)) {
             link.connect(SILENCE);
             for (var message : List.of(SMALL, BytesValue.of(ByteString.copyFromUtf8("large".repeat(500_000))), SMALL)) {
                 link.send(message);
@@ -79,7 +79,7 @@ final class LinksTest {
                 StandardCopyOption.REPLACE_EXISTING);
         echo(own);
 
-        assertRefused(new Links(stranger), SMALL);
+        assertRefused(new Links(stranger.config()), SMALL);
         assertRefused(new Links(null), SMALL);
     }
 
@@ -113,7 +113,7 @@ final class LinksTest {
     }
 
     private void echo(@Nullable TlsFiles tls) throws IOException {
-        var links = new Links(tls);
+        var links = new Links(tls == null ? null : tls.config());
         links.serve(frame -> {
             served.incrementAndGet();
             return CompletableFuture.completedFuture(BytesValue.parseFrom(frame));

@@ -1,0 +1,30 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.tenant;
+
+/** A rate with a burst of one second. It can go into debt, so that what is larger than the burst passes too, and is paid afterwards. */
+final class TokenBucket {
+    private static final double NANOS_A_SECOND = 1e9;
+
+    private long rate;
+    private double tokens;
+    private long filledAt;
+
+    /** How long it takes until there is a token. */
+    long nanosUntilFree(long perSecond, long now) {
+        if (perSecond == Quota.NONE) {
+            rate = perSecond;
+            return 0;
+        }
+        // a new limit begins without the debts of the old one
+        tokens = rate != perSecond
+                ? (double) perSecond
+                : Math.min((double) rate, tokens + (now - filledAt) / NANOS_A_SECOND * rate);
+        rate = perSecond;
+        filledAt = now;
+        return tokens >= 1 ? 0 : (long) Math.ceil((1 - tokens) * NANOS_A_SECOND / rate);
+    }
+
+    void take(long amount) {
+        tokens -= (double) amount;
+    }
+}

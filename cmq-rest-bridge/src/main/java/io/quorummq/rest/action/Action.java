@@ -3,6 +3,7 @@ package io.quorummq.rest.action;
 
 import io.quorummq.core.CmqError;
 import io.quorummq.core.queue.Queues;
+import io.quorummq.core.tenant.Traffic;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -26,6 +27,11 @@ public interface Action {
      */
     default Optional<Duration> pollingTime(Params params) {
         return Optional.empty();
+    }
+
+    /** Which of its tenant's rates it counts against. */
+    default Traffic traffic() {
+        return Traffic.OTHER;
     }
 
     /** Whether it changes nothing, so that it can be done again when its answer is in doubt. */

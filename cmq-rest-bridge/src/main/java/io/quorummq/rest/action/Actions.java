@@ -12,6 +12,7 @@ import io.quorummq.rest.action.management.DescribeDeadLetters;
 import io.quorummq.rest.action.management.DescribeMoves;
 import io.quorummq.rest.action.management.DescribeOverview;
 import io.quorummq.rest.action.management.DescribeQueues;
+import io.quorummq.rest.action.management.DescribeTenants;
 import io.quorummq.rest.action.management.DescribeTopics;
 import io.quorummq.rest.action.management.DiscardMessages;
 import io.quorummq.rest.action.management.MoveMessages;
@@ -42,6 +43,9 @@ import io.quorummq.rest.action.subscription.ListSubscriptionByTopic;
 import io.quorummq.rest.action.subscription.SetSubscriptionAttributes;
 import io.quorummq.rest.action.subscription.Subscribe;
 import io.quorummq.rest.action.subscription.Unsubscribe;
+import io.quorummq.rest.action.tenant.CreateTenant;
+import io.quorummq.rest.action.tenant.DeleteTenant;
+import io.quorummq.rest.action.tenant.SetTenantAttributes;
 import io.quorummq.rest.action.topic.BatchPublishMessage;
 import io.quorummq.rest.action.topic.CreateTopic;
 import io.quorummq.rest.action.topic.DeleteTopic;
@@ -110,7 +114,11 @@ public final class Actions {
                 new PutMessage(),
                 new DeclareQueue(),
                 new DeclareTopic(),
-                new RemoveQueue());
+                new RemoveQueue(),
+                new CreateTenant(),
+                new SetTenantAttributes(),
+                new DeleteTenant(),
+                new DescribeTenants());
         byName =
                 all.stream().collect(Collectors.toUnmodifiableMap(action -> lower(action.name()), Function.identity()));
     }

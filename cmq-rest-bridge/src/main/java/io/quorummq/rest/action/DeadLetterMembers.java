@@ -2,6 +2,7 @@
 package io.quorummq.rest.action;
 
 import io.quorummq.core.message.DeadLetter;
+import io.quorummq.core.queue.CmqQueue;
 import java.util.Map;
 import java.util.Optional;
 
@@ -10,9 +11,9 @@ public final class DeadLetterMembers {
     private DeadLetterMembers() {}
 
     /** Adds nothing for a message that no queue gave up. */
-    public static void add(Optional<DeadLetter> letter, Map<String, Object> members) {
+    public static void add(Optional<DeadLetter> letter, CmqQueue in, Map<String, Object> members) {
         letter.ifPresent(dead -> {
-            members.put("deadLetterSourceQueue", dead.sourceQueue());
+            members.put("deadLetterSourceQueue", in.queue().name().tenant().nameOf(dead.sourceQueue()));
             members.put("deadLetterReason", dead.reason());
         });
     }

@@ -9,6 +9,7 @@ import io.quorummq.core.queue.BrokerClosedException;
 import io.quorummq.core.queue.Leader;
 import io.quorummq.core.queue.NotForwardedException;
 import io.quorummq.core.queue.Queues;
+import io.quorummq.core.tenant.TenantName;
 import io.quorummq.core.thread.FutureFailure;
 import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Actions;
@@ -85,11 +86,12 @@ final class ActionExecutor {
             try {
                 var named = actions.named(request.action());
                 action = named;
+                var params = new Params(request.parameters());
+                var own = queues.as(account(), params.text("tenant").map(TenantName::new));
+                own.admit(named.traffic());
                 // a stage of the broker completes on a pool thread that may write: one hand-over less
-                CompletionStage<Reply> performed = broker.traces()
-                        .onBehalfOf(
-                                account(),
-                                () -> named.perform(queues.as(account()), new Params(request.parameters()), this));
+                CompletionStage<Reply> performed =
+                        broker.traces().onBehalfOf(account(), () -> named.perform(own, params, this));
                 performed.whenComplete(this::end);
             } catch (RuntimeException | Error failure) {
                 end(null, failure);

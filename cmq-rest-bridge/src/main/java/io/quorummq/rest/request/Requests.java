@@ -7,8 +7,10 @@ import io.quorummq.core.CmqException;
 import io.quorummq.core.queue.Leader;
 import io.quorummq.core.queue.Queues;
 import io.quorummq.core.thread.DaemonThreads;
+import io.quorummq.core.thread.Unattended;
 import io.quorummq.rest.action.Actions;
 import io.quorummq.rest.action.Reply;
+import java.time.Duration;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -28,6 +30,9 @@ public final class Requests implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Requests.class);
     private static final long DRAIN_SECONDS_MAX = 10;
     private static final int THREADS = 4;
+
+    /** A caller that asks again at once would take as much of the processors by being refused as by being served. */
+    private static final Duration THROTTLED_PAUSE = Duration.ofMillis(100);
 
     private final Actions actions;
     private final AtomicLong lastId;
@@ -86,16 +91,28 @@ public final class Requests implements AutoCloseable {
         try {
             var request = check.get();
             var action = actions.named(request.action());
-            return dispatcher.dispatch(action, request, connection).handle((answer, failure) -> {
-                var answered = answer != null ? answer : refusal(id, failure, action.failure());
-                meters.count(action.name(), answered.code(), begun);
-                return answered;
-            });
+            return dispatcher
+                    .dispatch(action, request, connection)
+                    .handle((answer, failure) -> {
+                        var answered = answer != null ? answer : refusal(id, failure, action.failure());
+                        meters.count(action.name(), answered.code(), begun);
+                        return answered;
+                    })
+                    .thenCompose(this::paced);
         } catch (RuntimeException | Error failure) {
             var refusal = refusal(id, failure, CmqError.INTERNAL_ERROR);
             meters.count(RequestMeters.NO_ACTION, refusal.code(), begun);
             return CompletableFuture.completedFuture(refusal);
         }
+    }
+
+    private CompletableFuture<Answer> paced(Answer answer) {
+        if (answer.code() != CmqError.THROTTLED.code() && answer.code() != CmqError.INTERFACE_FREQUENCY.code()) {
+            return CompletableFuture.completedFuture(answer);
+        }
+        var later = new CompletableFuture<Answer>();
+        Unattended.after(threads, THROTTLED_PAUSE, () -> later.complete(answer));
+        return later;
     }
 
     private static Answer refusal(long id, @Nullable Throwable failure, CmqError ofBugs) {

@@ -27,11 +27,13 @@ import io.quorummq.core.artemis.security.CallerPermissions;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.artemis.security.OpenConnections;
 import io.quorummq.core.artemis.security.Permissions;
+import io.quorummq.core.artemis.security.SessionlessQueues;
 import io.quorummq.core.artemis.selector.CoreSelectors;
 import io.quorummq.core.artemis.send.CommittedSends;
 import io.quorummq.core.artemis.send.FederatedMessages;
 import io.quorummq.core.artemis.send.SenderRules;
 import io.quorummq.core.artemis.storage.Storage;
+import io.quorummq.core.artemis.tenant.TenantEngine;
 import io.quorummq.core.artemis.topic.TopicEngine;
 import io.quorummq.core.artemis.trace.TraceEngine;
 import io.quorummq.core.credential.Credentials;
@@ -99,8 +101,10 @@ public final class EmbeddedArtemis implements AutoCloseable {
     private List<EnginePart> parts() {
         var queues = context.queues();
         var creationTimes = new CreationTimes(server);
-        var topics = new TopicEngine(server, context, settings.sendLimits(), areAllUpgraded);
+        var tenants = new TenantEngine(server, security.owners(), context.totals());
+        var topics = new TopicEngine(server, context, settings.sendLimits(), areAllUpgraded, tenants);
         return List.of(
+                tenants,
                 creationTimes,
                 new Spellings(server, queues),
                 new QueueRecords(server, queues, creationTimes),
@@ -138,7 +142,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
                 new SharedAddresses(),
                 new CommittedSends(),
                 new FederatedMessages(server),
-                new AmqpConnections(Refusals::refuse, settings.readCoalescing()));
+                new AmqpConnections(Refusals::refuse, settings.readCoalescing(), server.admission()::ratesOf));
     }
 
     /**
@@ -152,6 +156,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
         var failure = new AtomicReference<Throwable>();
         server.registerActivationFailureListener(failure::set);
         server.getServiceRegistry().addIncomingInterceptor(server.returning());
+        server.getServiceRegistry().addIncomingInterceptor(new SessionlessQueues());
         server.openWireClients().interceptor().ifPresent(server.getServiceRegistry()::addIncomingInterceptor);
         server.registerBrokerPlugins(rules());
         context.parts().forEach(part -> server.registerBrokerPlugins(part.plugins()));
@@ -173,7 +178,14 @@ public final class EmbeddedArtemis implements AutoCloseable {
             throw e;
         }
         broker = new ArtemisBroker(
-                server, context, security, settings.sendLimits(), server.repeatedSends(), server.answers());
+                server,
+                context,
+                security,
+                settings.sendLimits(),
+                server.repeatedSends(),
+                server.answers(),
+                credentials,
+                areAllUpgraded);
     }
 
     private void startListeningLast() throws Exception {

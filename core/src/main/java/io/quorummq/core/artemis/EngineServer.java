@@ -20,9 +20,9 @@ import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.queue.GateQueueFactory;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.artemis.security.OpenWireClients;
-import io.quorummq.core.artemis.security.SessionSecurity;
 import io.quorummq.core.artemis.selector.Selectors;
 import io.quorummq.core.artemis.storage.Storage;
+import io.quorummq.core.artemis.tenant.Owners;
 import io.quorummq.core.artemis.topic.TopicEngine;
 import java.io.File;
 import java.util.List;
@@ -39,28 +39,25 @@ import org.apache.activemq.artemis.core.io.SequentialFileFactory;
 import org.apache.activemq.artemis.core.journal.RecordInfo;
 import org.apache.activemq.artemis.core.paging.PagingManager;
 import org.apache.activemq.artemis.core.paging.PagingStoreFactory;
-import org.apache.activemq.artemis.core.persistence.OperationContext;
 import org.apache.activemq.artemis.core.persistence.StorageManager;
-import org.apache.activemq.artemis.core.security.SecurityStore;
+import org.apache.activemq.artemis.core.security.SecurityAuth;
 import org.apache.activemq.artemis.core.server.ActivateCallback;
+import org.apache.activemq.artemis.core.server.ActiveMQMessageBundle;
 import org.apache.activemq.artemis.core.server.BindingQueryResult;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.NodeManager;
 import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.core.server.QueueQueryResult;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
-import org.apache.activemq.artemis.core.server.impl.ActiveMQServerImpl;
 import org.apache.activemq.artemis.core.server.impl.AddressInfo;
-import org.apache.activemq.artemis.core.server.impl.ServerSessionImpl;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQPluginRunnable;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerMessagePlugin;
 import org.apache.activemq.artemis.core.transaction.ResourceManager;
-import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 import org.apache.activemq.artemis.spi.core.protocol.SessionCallback;
 import org.jspecify.annotations.Nullable;
 
 /** An Artemis server whose files come from a {@link Storage} and whose queues keep messages back as CMQ demands. */
-final class EngineServer extends ActiveMQServerImpl {
+final class EngineServer extends SessionServer {
     /** The filter of the queue that a core client makes for a temporary topic, and that takes no message. */
     private static final SimpleString TEMPORARY_TOPIC = SimpleString.of("_AMQX=-1");
 
@@ -73,9 +70,7 @@ final class EngineServer extends ActiveMQServerImpl {
     private final XaOwners owners;
     private final CredentialSecurityManager security;
     private final EngineThreads threads = new EngineThreads(this);
-    private final OpenWireClients openWireClients = new OpenWireClients();
-    /** Whose session is being made: Artemis does not say so when the session asks for what it needs. */
-    private final ThreadLocal<@Nullable String> newcomer = new ThreadLocal<>();
+    private final OpenWireClients openWireClients;
 
     private final RepeatedSends repeatedSends = new RepeatedSends(this, answers);
     private final RequestIds requestIds = new RequestIds();
@@ -88,7 +83,8 @@ final class EngineServer extends ActiveMQServerImpl {
 
     EngineServer(
             Configuration configuration, CredentialSecurityManager security, Storage storage, EngineContext context) {
-        super(configuration, null, security);
+        super(configuration, security, context);
+        this.openWireClients = new OpenWireClients(security);
         this.owners = new XaOwners(security, configuration.getManagementAddress(), this::getStorageManager);
         this.storage = storage;
         this.security = security;
@@ -214,13 +210,24 @@ final class EngineServer extends ActiveMQServerImpl {
 
     /** In this form OpenWire alone asks for the queue of a client: that of a durable subscription. */
     @Override
-    public void destroyQueue(SimpleString name) throws Exception {
+    public void destroyQueue(SimpleString given) throws Exception {
+        var name = SimpleString.of(Owners.queueOf(security.tenantOf(openWireClients.currentUser()), given.toString()));
         var client = openWireClients.current();
         var queue = locateQueue(name);
         if (client != null && queue != null) {
             DeletionRules.requireSubscription(queue);
         }
         super.destroyQueue(name, client, true);
+    }
+
+    /** In this form OpenWire alone asks, past the session. */
+    @Override
+    public void destroyQueue(SimpleString name, @Nullable SecurityAuth client) throws Exception {
+        var queue = locateQueue(name);
+        if (client != null && queue != null && !security.reaches(client.getUsername(), queue.getAddress())) {
+            throw ActiveMQMessageBundle.BUNDLE.noSuchQueue(name);
+        }
+        super.destroyQueue(name, client);
     }
 
     /** Forced are the changes that {@code broker.xml} asks for. */
@@ -256,52 +263,9 @@ final class EngineServer extends ActiveMQServerImpl {
                 found.getDefaultConsumerWindowSize());
     }
 
-    /** Every session of a client passes here, whatever its protocol. */
     @Override
-    protected ServerSessionImpl internalCreateSession(
-            String name,
-            String username,
-            String password,
-            String validatedUser,
-            int minLargeMessageSize,
-            RemotingConnection connection,
-            boolean autoCommitSends,
-            boolean autoCommitAcks,
-            boolean preAcknowledge,
-            boolean xa,
-            String defaultAddress,
-            @Nullable SessionCallback callback,
-            OperationContext operationContext,
-            boolean autoCreateQueues,
-            Map<SimpleString, RoutingType> prefixes,
-            String securityDomain,
-            boolean isLegacyProducer)
-            throws Exception {
-        newcomer.set(username);
-        try {
-            return super.internalCreateSession(
-                    name,
-                    username,
-                    password,
-                    validatedUser,
-                    minLargeMessageSize,
-                    connection,
-                    autoCommitSends,
-                    autoCommitAcks,
-                    preAcknowledge,
-                    xa,
-                    defaultAddress,
-                    callback == null
-                            ? null
-                            : new ConvertingCallback(callback, unreadable, requestIds, attempts, returning::keep),
-                    operationContext,
-                    autoCreateQueues,
-                    prefixes,
-                    securityDomain,
-                    isLegacyProducer);
-        } finally {
-            newcomer.remove();
-        }
+    SessionCallback around(SessionCallback callback) {
+        return new ConvertingCallback(callback, unreadable, requestIds, attempts, returning::keep);
     }
 
     /** Core consumers whose queue was deleted. */
@@ -320,20 +284,13 @@ final class EngineServer extends ActiveMQServerImpl {
     /** What sessions are given, and OpenWire for each command; the engine itself has its own. */
     @Override
     public ResourceManager getResourceManager() {
-        var user = newcomer.get();
+        var user = newcomer();
         return new SessionBranches(
                 super.getResourceManager(),
                 branches,
                 answers,
                 owners,
                 user == null ? openWireClients.currentUser() : user);
-    }
-
-    /** Sessions get one of ours; elsewhere Artemis takes it for its own class. */
-    @Override
-    public SecurityStore getSecurityStore() {
-        var artemis = super.getSecurityStore();
-        return newcomer.get() == null ? artemis : new SessionSecurity(artemis, security);
     }
 
     EarlyClients earlyClients() {

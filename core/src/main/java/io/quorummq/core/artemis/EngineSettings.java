@@ -92,7 +92,8 @@ public record EngineSettings(
         return new LeaseLimits(
                 new LeaseLimits.Room(leasedMessagesMax, leasedBytesMax),
                 new LeaseLimits.Room(brokerLeasedMessagesMax, brokerLeasedBytesMax),
-                new HiddenTotals());
+                new HiddenTotals(),
+                () -> Long.MAX_VALUE);
     }
 
     /** What senders may do. */

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.credential;
 
+import io.quorummq.core.CmqException;
+import io.quorummq.core.tenant.TenantName;
 import java.security.SecureRandom;
 import java.util.Collection;
 import java.util.Collections;
@@ -21,7 +23,8 @@ public record Credential(
         String secretId,
         String secretKey,
         @Nullable String olderKey,
-        @Nullable Set<String> roles) {
+        @Nullable Set<String> roles,
+        TenantName tenant) {
     /** Whoever has this role may do everything, whatever {@code <security-settings>} say. */
     public static final String ADMINISTRATOR = "quorummq-admin";
 
@@ -48,6 +51,11 @@ public record Credential(
             roles.forEach(Credential::requireRole);
             roles = Collections.unmodifiableSet(new TreeSet<>(roles));
         }
+    }
+
+    /** Of the default tenant. */
+    public Credential(String secretId, String secretKey, @Nullable String olderKey, @Nullable Set<String> roles) {
+        this(secretId, secretKey, olderKey, roles, TenantName.DEFAULT);
     }
 
     /** A credential with one key, to which no roles were given. */
@@ -94,7 +102,16 @@ public record Credential(
 
     /** The same with these roles alone; none allow nothing. */
     public Credential withRoles(Collection<String> names) {
-        return new Credential(secretId, secretKey, olderKey, Set.copyOf(names));
+        return new Credential(secretId, secretKey, olderKey, Set.copyOf(names), tenant);
+    }
+
+    /** The same of this tenant; refuses a name that no tenant can have. */
+    public Credential in(String name) {
+        try {
+            return new Credential(secretId, secretKey, olderKey, roles, new TenantName(name));
+        } catch (CmqException e) {
+            throw new CredentialException(String.valueOf(e.getMessage()), e);
+        }
     }
 
     /** The same with a new key; the one it has stays valid. Refuses a third. */
@@ -103,12 +120,12 @@ public record Credential(
             throw new CredentialException(
                     "credential " + secretId + " has two keys already: remove the older one first");
         }
-        return newKey.equals(secretKey) ? this : new Credential(secretId, newKey, secretKey, roles);
+        return newKey.equals(secretKey) ? this : new Credential(secretId, newKey, secretKey, roles, tenant);
     }
 
     /** The same with its newest key alone. */
     public Credential withoutOlderKey() {
-        return new Credential(secretId, secretKey, null, roles);
+        return new Credential(secretId, secretKey, null, roles, tenant);
     }
 
     /** The keys that are valid, the newest first. */
@@ -121,9 +138,14 @@ public record Credential(
         return keys().stream().filter(key -> !HashedKey.isHashed(key)).toList();
     }
 
-    /** Whether it may do everything, whatever {@code <security-settings>} say. */
+    /** Whether it may do everything in its tenant, whatever {@code <security-settings>} say. */
     public boolean isUnlimited() {
         return roles == null || roles.contains(ADMINISTRATOR);
+    }
+
+    /** Whether it may do everything in the whole cluster. */
+    public boolean isAdministrator() {
+        return tenant.isDefault() && isUnlimited();
     }
 
     /** Whether nobody loses anything when this one takes the place of the other. */
@@ -133,6 +155,9 @@ public record Credential(
 
     /** Whether it has every role of the other. */
     public boolean allowsAllOf(Credential other) {
+        if (!tenant.equals(other.tenant)) {
+            return false;
+        }
         return isUnlimited()
                 || (roles != null && other.roles != null && !other.isUnlimited() && roles.containsAll(other.roles));
     }

@@ -2,6 +2,7 @@
 package io.quorummq.core.credential;
 
 import io.quorummq.core.OneLine;
+import io.quorummq.core.tenant.TenantName;
 
 /** A credential, or the file of credentials, is not as it must be; the text is meant for the operator. */
 public final class CredentialException extends RuntimeException {
@@ -27,5 +28,11 @@ public final class CredentialException extends RuntimeException {
     /** Any text from outside, shortened and fit for one line of a message. */
     static String shown(String text) {
         return OneLine.of(text, SHOWN_CHARACTERS_MAX);
+    }
+
+    /** For a credential of a tenant that does not exist. */
+    public static CredentialException noTenant(TenantName tenant) {
+        return new CredentialException("there is no tenant " + tenant + ": make it by 'quorummq tenant create " + tenant
+                + "' while the cluster runs");
     }
 }

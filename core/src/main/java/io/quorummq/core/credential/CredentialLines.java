@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The text of a credential file: one credential a line, {@code secretId secretKey}, then {@code roles=a,b} and {@code
+ * The text of a credential file: one credential a line, {@code secretId secretKey}, then {@code roles=a,b}, {@code tenant=t} and {@code
  * older-key=KEY} where it has them; blank lines and lines that begin with {@code #} are comments and survive changes.
  *
  * <p>The first release knows lines of two words alone, and refuses a text with any other.
@@ -22,6 +22,7 @@ final class CredentialLines {
     static final int CREDENTIALS_MAX = 10_000;
 
     private static final String ROLES = "roles=";
+    private static final String TENANT = "tenant=";
     private static final String OLDER_KEY = "older-key=";
     private static final Pattern BLANKS = Pattern.compile("[ \\t]+");
     private static final Pattern COMMA = Pattern.compile(",");
@@ -137,6 +138,7 @@ final class CredentialLines {
     private static Credential credential(String[] words) {
         Set<String> roles = null;
         String olderKey = null;
+        String tenant = null;
         for (var word : List.of(words).subList(2, words.length)) {
             if (word.startsWith(ROLES) && roles == null) {
                 roles = COMMA.splitAsStream(word.substring(ROLES.length()))
@@ -144,13 +146,16 @@ final class CredentialLines {
                         .collect(Collectors.toSet());
             } else if (word.startsWith(OLDER_KEY) && olderKey == null) {
                 olderKey = word.substring(OLDER_KEY.length());
+            } else if (word.startsWith(TENANT) && tenant == null) {
+                tenant = word.substring(TENANT.length());
             } else {
                 // not shown: it may be a part of a key
                 throw new CredentialException("after the two words secretId and secretKey there may be " + ROLES
-                        + "NAME,NAME and " + OLDER_KEY + "KEY, each once, and nothing else");
+                        + "NAME,NAME, " + TENANT + "NAME and " + OLDER_KEY + "KEY, each once, and nothing else");
             }
         }
-        return new Credential(words[0], words[1], olderKey, roles);
+        var read = new Credential(words[0], words[1], olderKey, roles);
+        return tenant == null ? read : read.in(tenant);
     }
 
     /** Two words where they say it all, for those who read no more. */
@@ -159,6 +164,9 @@ final class CredentialLines {
         var roles = credential.roles();
         if (roles != null) {
             line.append(' ').append(ROLES).append(String.join(",", roles));
+        }
+        if (!credential.tenant().isDefault()) {
+            line.append(' ').append(TENANT).append(credential.tenant());
         }
         if (credential.olderKey() != null) {
             line.append(' ').append(OLDER_KEY).append(credential.olderKey());

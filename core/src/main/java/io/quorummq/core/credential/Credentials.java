@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.credential;
 
+import io.quorummq.core.tenant.TenantName;
 import java.util.Optional;
 
 /**
@@ -17,5 +18,10 @@ public interface Credentials {
     /** Whether there are some of which only the hash of a password is known, which SCRAM cannot be answered with. */
     default boolean haveHashes() {
         return false;
+    }
+
+    /** One that belongs to this tenant, if they can be listed. */
+    default Optional<Credential> anyOf(TenantName tenant) {
+        return Optional.empty();
     }
 }

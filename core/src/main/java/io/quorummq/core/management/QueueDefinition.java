@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.management;
 
+import java.util.function.UnaryOperator;
+
 /**
  * What a queue of any name is, as JMS and broker.xml make them; texts are empty for none.
  *
@@ -21,5 +23,17 @@ public record QueueDefinition(
         QUEUE,
         SUBSCRIPTION,
         TEMPORARY
+    }
+
+    QueueDefinition renamed(UnaryOperator<String> names) {
+        return new QueueDefinition(
+                names.apply(name),
+                names.apply(address),
+                kind,
+                filter,
+                lastValueKey,
+                isNonDestructive,
+                isExclusive,
+                maxConsumers);
     }
 }

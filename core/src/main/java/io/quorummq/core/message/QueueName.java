@@ -2,12 +2,14 @@
 package io.quorummq.core.message;
 
 import io.quorummq.core.CmqError;
+import io.quorummq.core.tenant.TenantName;
+import java.util.Optional;
 
 /**
  * The name of a CMQ queue: a letter, then letters, digits, hyphens or underscores, 64 characters at most. CMQ compares
  * names without regard to case; JMS and AMQP do not, so the spelling is kept.
  */
-public record QueueName(String value) {
+public record QueueName(TenantName tenant, String value) {
     private static final int LENGTH_MAX = 64;
 
     /** Refuses with 4000/10020 what CMQ's grammar does not allow. */
@@ -15,6 +17,27 @@ public record QueueName(String value) {
         if (!isValid(value)) {
             throw CmqError.QUEUE_NAME_FORMAT.because("queueName", value);
         }
+    }
+
+    /** Of the default tenant. */
+    public QueueName(String value) {
+        this(TenantName.DEFAULT, value);
+    }
+
+    /** The name that this address spells, if CMQ's grammar allows it; its tenant need not exist. */
+    public static Optional<QueueName> at(String address) {
+        var tenant = TenantName.namedBy(address);
+        return Optional.of(tenant.nameOf(address)).filter(QueueName::isValid).map(name -> new QueueName(tenant, name));
+    }
+
+    /** What this tenant means by the same name. */
+    public QueueName in(TenantName other) {
+        return other.equals(tenant) ? this : new QueueName(other, value);
+    }
+
+    /** What JMS and AMQP call it. */
+    public String address() {
+        return tenant.addressOf(value);
     }
 
     /** Whether CMQ's grammar allows this name, so that CMQ callers may see the queue. */
@@ -33,7 +56,7 @@ public record QueueName(String value) {
 
     /** Whether CMQ takes both for the same queue. */
     public boolean matches(QueueName other) {
-        return value.equalsIgnoreCase(other.value);
+        return tenant.equals(other.tenant) && value.equalsIgnoreCase(other.value);
     }
 
     private static boolean isLetter(char c) {

@@ -84,13 +84,23 @@ public enum Attribute {
         QueueAttributes applyTo(QueueAttributes queue, long value) {
             return queue.withTrace(value == 1);
         }
-    };
+    },
+    MAX_REQUESTS("maxQps", 1, 1_000_000_000, QueueAttributes.NO_LIMIT),
+    MAX_BYTES("maxBps", 1, 2_000_000_000, QueueAttributes.NO_LIMIT);
+
+    private static final long ALWAYS_SET = -1;
 
     private final String parameter;
     private final long min;
     private final long max;
+    private final long usual;
 
     Attribute(String parameter, long min, long max) {
+        this(parameter, min, max, ALWAYS_SET);
+    }
+
+    Attribute(String parameter, long min, long max, long usual) {
+        this.usual = usual;
         this.parameter = parameter;
         this.min = min;
         this.max = max;
@@ -112,7 +122,15 @@ public enum Attribute {
     }
 
     /** The value of this attribute, in CMQ's unit. */
-    public abstract long of(QueueAttributes queue);
+    public long of(QueueAttributes queue) {
+        var set = queue.optional().get(this);
+        return set == null ? usual : set;
+    }
+
+    /** Whether it is stored and answered only where somebody has set it. */
+    public boolean isOptional() {
+        return usual != ALWAYS_SET;
+    }
 
     /** Whether it is a limit, which binds nobody until somebody sets it. */
     public boolean isLimit() {
@@ -129,5 +147,7 @@ public enum Attribute {
         return of(QueueAttributes.UNSET);
     }
 
-    abstract QueueAttributes applyTo(QueueAttributes queue, long value);
+    QueueAttributes applyTo(QueueAttributes queue, long value) {
+        return queue.withOptional(this, value);
+    }
 }

@@ -10,6 +10,8 @@ import io.quorummq.core.message.MessageId;
 import io.quorummq.core.message.NewMessage;
 import io.quorummq.core.message.QueueName;
 import io.quorummq.core.message.ReceiptHandle;
+import io.quorummq.core.tenant.TenantName;
+import io.quorummq.core.tenant.Tenants;
 import io.quorummq.core.topic.TopicBroker;
 import io.quorummq.core.trace.Traces;
 import java.time.Duration;
@@ -31,14 +33,29 @@ public interface Broker {
     /** The topics beside the queues. */
     TopicBroker topics();
 
+    /** Whose they are; empty for a broker that has the default tenant alone, without limits. */
+    default Optional<Tenants> tenants() {
+        return Optional.empty();
+    }
+
     /** What became of their messages. */
     Traces traces();
 
     /** The queues and topics of every name, as the credential of this id may see them; all for an empty one. */
     Inventory inventory(String account);
 
+    /** The same of one tenant alone, by their addresses. */
+    default Inventory inventory(String account, TenantName tenant) {
+        return inventory(account);
+    }
+
     /** The same, to work on them. */
     Management management(String account);
+
+    /** The same of one tenant alone, by their addresses. */
+    default Management management(String account, TenantName tenant) {
+        return management(account);
+    }
 
     /** Every durable queue that CMQ callers may see, ordered by name without regard to case. */
     List<QueueRecord> queues();

@@ -56,7 +56,7 @@ public final class CmqQueue {
     /** What {@link #set} would do; refuses what that refuses, and changes nothing. */
     public CompletionStage<Preview> preview(AttributeChanges changes) {
         queues.require(broker, Permission.CHANGE, queue.name());
-        var after = changed(queue, changes, broker.queues());
+        var after = changed(queue, changes, queues.all(broker));
         var changed = new QueueRecord(queue.name(), queue.id(), after, true, queue.created(), queue.modified());
         return broker.countTooOld(queue, after, Preview.MESSAGES_MAX)
                 .thenApply(tooOld -> new Preview(new CmqQueue(broker, changed, queues), tooOld));

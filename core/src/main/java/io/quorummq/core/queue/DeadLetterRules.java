@@ -16,7 +16,7 @@ final class DeadLetterRules {
         if (policy.isEmpty()) {
             return attributes;
         }
-        var name = policy.get().target();
+        var name = policy.get().target().in(source.tenant());
         var found = QueueNames.among(all, name);
         if (found.map(QueueRecord::name).orElse(name).equals(source) || (found.isEmpty() && name.matches(source))) {
             throw CmqError.DEAD_LETTER_NESTED.because("deadLetterQueue", name, "another queue than the source");

@@ -2,6 +2,8 @@
 package io.quorummq.core.queue;
 
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -15,6 +17,7 @@ import java.util.Optional;
  * @param retention how long a message is kept after it was enqueued, whatever its state
  * @param rewind how long a deleted message is kept for rewinding; zero is off
  * @param trace whether what becomes of each message is recorded
+ * @param optional those of the {@linkplain Attribute#isOptional optional attributes} that are set
  */
 public record QueueAttributes(
         long maxMessages,
@@ -24,7 +27,8 @@ public record QueueAttributes(
         Duration retention,
         Duration rewind,
         Optional<DeadLetterPolicy> deadLetterPolicy,
-        boolean trace) {
+        boolean trace,
+        Map<Attribute, Long> optional) {
     /**
      * What a limit holds that does not bind. It fits the integers of every SDK, and a node that knows no such limits takes it for
      * a number that nobody reaches.
@@ -51,6 +55,10 @@ public record QueueAttributes(
             DEFAULT.rewind(),
             Optional.empty());
 
+    public QueueAttributes {
+        optional = Map.copyOf(optional);
+    }
+
     /** Without a trace. */
     public QueueAttributes(
             long maxMessages,
@@ -60,7 +68,16 @@ public record QueueAttributes(
             Duration retention,
             Duration rewind,
             Optional<DeadLetterPolicy> deadLetterPolicy) {
-        this(maxMessages, pollingWait, visibilityTimeout, maxMessageBytes, retention, rewind, deadLetterPolicy, false);
+        this(
+                maxMessages,
+                pollingWait,
+                visibilityTimeout,
+                maxMessageBytes,
+                retention,
+                rewind,
+                deadLetterPolicy,
+                false,
+                Map.of());
     }
 
     /** How old a message may grow before it is deleted or becomes a dead letter; empty where age does not matter. */
@@ -76,27 +93,59 @@ public record QueueAttributes(
 
     QueueAttributes withMaxMessages(long value) {
         return new QueueAttributes(
-                value, pollingWait, visibilityTimeout, maxMessageBytes, retention, rewind, deadLetterPolicy, trace);
+                value,
+                pollingWait,
+                visibilityTimeout,
+                maxMessageBytes,
+                retention,
+                rewind,
+                deadLetterPolicy,
+                trace,
+                optional);
     }
 
     QueueAttributes withPollingWait(Duration value) {
         return new QueueAttributes(
-                maxMessages, value, visibilityTimeout, maxMessageBytes, retention, rewind, deadLetterPolicy, trace);
+                maxMessages,
+                value,
+                visibilityTimeout,
+                maxMessageBytes,
+                retention,
+                rewind,
+                deadLetterPolicy,
+                trace,
+                optional);
     }
 
     QueueAttributes withVisibilityTimeout(Duration value) {
         return new QueueAttributes(
-                maxMessages, pollingWait, value, maxMessageBytes, retention, rewind, deadLetterPolicy, trace);
+                maxMessages, pollingWait, value, maxMessageBytes, retention, rewind, deadLetterPolicy, trace, optional);
     }
 
     QueueAttributes withMaxMessageBytes(int value) {
         return new QueueAttributes(
-                maxMessages, pollingWait, visibilityTimeout, value, retention, rewind, deadLetterPolicy, trace);
+                maxMessages,
+                pollingWait,
+                visibilityTimeout,
+                value,
+                retention,
+                rewind,
+                deadLetterPolicy,
+                trace,
+                optional);
     }
 
     QueueAttributes withRetention(Duration value) {
         return new QueueAttributes(
-                maxMessages, pollingWait, visibilityTimeout, maxMessageBytes, value, rewind, deadLetterPolicy, trace);
+                maxMessages,
+                pollingWait,
+                visibilityTimeout,
+                maxMessageBytes,
+                value,
+                rewind,
+                deadLetterPolicy,
+                trace,
+                optional);
     }
 
     QueueAttributes withRewind(Duration value) {
@@ -108,7 +157,24 @@ public record QueueAttributes(
                 retention,
                 value,
                 deadLetterPolicy,
-                trace);
+                trace,
+                optional);
+    }
+
+    QueueAttributes withOptional(Attribute attribute, long value) {
+        var set = new HashMap<>(optional);
+        set.put(attribute, value);
+        set.remove(attribute, attribute.unset());
+        return new QueueAttributes(
+                maxMessages,
+                pollingWait,
+                visibilityTimeout,
+                maxMessageBytes,
+                retention,
+                rewind,
+                deadLetterPolicy,
+                trace,
+                set);
     }
 
     QueueAttributes withTrace(boolean value) {
@@ -120,7 +186,8 @@ public record QueueAttributes(
                 retention,
                 rewind,
                 deadLetterPolicy,
-                value);
+                value,
+                optional);
     }
 
     /** These attributes with this dead-letter policy. */
@@ -133,7 +200,8 @@ public record QueueAttributes(
                 retention,
                 rewind,
                 Optional.of(policy),
-                trace);
+                trace,
+                optional);
     }
 
     /** These attributes with dead-lettering off. */
@@ -146,6 +214,7 @@ public record QueueAttributes(
                 retention,
                 rewind,
                 Optional.empty(),
-                trace);
+                trace,
+                optional);
     }
 }

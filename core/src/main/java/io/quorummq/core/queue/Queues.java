@@ -7,7 +7,12 @@ import io.quorummq.core.Page;
 import io.quorummq.core.Permission;
 import io.quorummq.core.management.Inventory;
 import io.quorummq.core.management.Management;
+import io.quorummq.core.management.TenantInventory;
+import io.quorummq.core.management.TenantManagement;
 import io.quorummq.core.message.QueueName;
+import io.quorummq.core.tenant.TenantName;
+import io.quorummq.core.tenant.Tenants;
+import io.quorummq.core.tenant.Traffic;
 import io.quorummq.core.topic.Account;
 import io.quorummq.core.topic.Subscription;
 import io.quorummq.core.topic.Target;
@@ -35,6 +40,7 @@ public final class Queues {
     private final Limits limits;
     private final InTurn changes;
     private final Optional<String> account;
+    private final TenantName tenant;
 
     /**
      * The queues as this process itself may use them.
@@ -42,10 +48,16 @@ public final class Queues {
      * @param active the broker that is active on this node, if any; asked at every call
      */
     public Queues(Supplier<Optional<Broker>> active, Limits limits) {
-        this(active, limits, new InTurn(), Optional.empty());
+        this(active, limits, new InTurn(), Optional.empty(), TenantName.DEFAULT);
     }
 
-    private Queues(Supplier<Optional<Broker>> active, Limits limits, InTurn changes, Optional<String> account) {
+    private Queues(
+            Supplier<Optional<Broker>> active,
+            Limits limits,
+            InTurn changes,
+            Optional<String> account,
+            TenantName tenant) {
+        this.tenant = tenant;
         this.active = active;
         this.limits = limits;
         this.changes = changes;
@@ -54,7 +66,54 @@ public final class Queues {
 
     /** The same as the credential of this id may use them: what it may not do is refused with 4000/10461. */
     public Queues as(String secretId) {
-        return new Queues(active, limits, changes, Optional.of(secretId));
+        return as(secretId, Optional.empty());
+    }
+
+    /** As above; an operator may ask for those of another tenant than its own. */
+    public Queues as(String secretId, Optional<TenantName> asked) {
+        var acting = active.get()
+                .flatMap(Broker::tenants)
+                .map(tenants -> tenants.actingFor(secretId, asked))
+                .orElse(TenantName.DEFAULT);
+        return new Queues(active, limits, changes, Optional.of(secretId), acting);
+    }
+
+    /** Counts a request of the caller, or refuses it with 4480/10460. An operator's own work is never refused: it may be to lift a limit. */
+    public void admit(Traffic traffic) {
+        broker().tenants()
+                .filter(tenants -> traffic != Traffic.OTHER || !isOperator(tenants))
+                .ifPresent(tenants -> tenants.admit(tenant, traffic));
+    }
+
+    /** Whose queues these are. */
+    public TenantName tenant() {
+        return tenant;
+    }
+
+    /** All tenants for an operator, else the caller's own. */
+    public List<Tenants.Figures> tenantFigures() {
+        return broker().tenants()
+                .map(tenants -> tenants.figures(isOperator(tenants) ? any -> true : tenant::equals))
+                .orElse(List.of());
+    }
+
+    /** To change them; refuses with 4000/10461 all but operators. */
+    public Tenants tenants() {
+        return broker().tenants()
+                .filter(this::isOperator)
+                .orElseThrow(() -> CmqError.NO_PERMISSION.because(
+                        "SecretId", account.orElse(""), "one of the default tenant that has the permission manage"));
+    }
+
+    private boolean isOperator(Tenants tenants) {
+        return account.map(tenants::isOperator).orElse(true);
+    }
+
+    /** Those of this tenant. */
+    List<QueueRecord> all(Broker broker) {
+        return broker.queues().stream()
+                .filter(queue -> queue.name().tenant().equals(tenant))
+                .toList();
     }
 
     /** The topics beside these queues, as the same caller may use them; with 6000/10050 while no broker is active on this node. */
@@ -67,8 +126,13 @@ public final class Queues {
             }
 
             @Override
+            public TenantName tenant() {
+                return tenant;
+            }
+
+            @Override
             public QueueName target(QueueName name) {
-                var queue = QueueNames.meant(broker, name).name();
+                var queue = QueueNames.meant(broker, name.in(tenant)).name();
                 require(broker, Permission.SEND, queue);
                 return queue;
             }
@@ -83,32 +147,34 @@ public final class Queues {
     /** What became of the messages of a queue, for who may receive them. */
     public CompletionStage<TracePage> trace(QueueName name, TraceQuery query) {
         var broker = broker();
-        var queue = QueueNames.forgiving(broker, name);
+        var queue = QueueNames.forgiving(broker, name.in(tenant));
         require(broker, Permission.RECEIVE, queue.name());
-        return broker.traces().find(Destination.queue(queue.name().value()), query);
+        return broker.traces().find(Destination.queue(queue.name().address()), query);
     }
 
     /** The same of a topic. */
     public CompletionStage<TracePage> trace(TopicName name, TraceQuery query) {
         return broker().traces()
-                .find(Destination.topic(topics().getToReceive(name).name().value()), query);
+                .find(Destination.topic(topics().getToReceive(name).name().address()), query);
     }
 
     /** The queues and topics of every name, as the same caller may see them. */
     public Inventory inventory() {
-        return broker().inventory(account.orElse(""));
+        var own = broker().inventory(account.orElse(""), tenant);
+        return tenant.isDefault() ? own : new TenantInventory(own, tenant);
     }
 
     /** The same, to work on them. */
     public Management management() {
-        return broker().management(account.orElse(""));
+        var own = broker().management(account.orElse(""), tenant);
+        return tenant.isDefault() ? own : new TenantManagement(own, tenant);
     }
 
     /** Deletes a queue of any name; one that CMQ knows as {@link #delete} does. */
     public CompletionStage<Void> remove(String name) {
         var known = Optional.of(name)
                 .filter(QueueName::isValid)
-                .map(QueueName::new)
+                .map(valid -> new QueueName(tenant, valid))
                 .flatMap(broker()::find)
                 .filter(queue -> queue.name().value().equals(name));
         return known.isPresent() ? delete(known.get().name()) : management().remove(name);
@@ -124,7 +190,8 @@ public final class Queues {
      * strict (4000/10020), one governed queue too many (4450/10220), and what {@link AttributeChanges} and the dead-letter rules
      * refuse.
      */
-    public CompletionStage<CmqQueue> create(QueueName name, AttributeChanges changes) {
+    public CompletionStage<CmqQueue> create(QueueName given, AttributeChanges changes) {
+        var name = given.in(tenant);
         if (limits.strictNames() && name.value().indexOf('_') >= 0) {
             throw CmqError.QUEUE_NAME_FORMAT.because("queueName", name, "letters, digits and hyphens");
         }
@@ -132,7 +199,7 @@ public final class Queues {
         require(broker, Permission.CREATE, name);
         return this.changes.run(broker, () -> {
             QueueNames.requireFree(broker, name);
-            var queues = broker.queues();
+            var queues = all(broker);
             var governed = queues.stream().filter(QueueRecord::governed).count();
             if (governed >= limits.queues()) {
                 throw CmqError.TOO_MANY_QUEUES.because("queues", governed, "at most " + limits.queues());
@@ -148,13 +215,13 @@ public final class Queues {
      */
     public CmqQueue get(QueueName name) {
         var broker = broker();
-        return new CmqQueue(broker, QueueNames.meant(broker, name), this);
+        return new CmqQueue(broker, QueueNames.meant(broker, name.in(tenant)), this);
     }
 
     /** The queue of this name, which may differ in case, to look at it; refuses as {@link #get} does. */
     public CmqQueue getToShow(QueueName name) {
         var broker = broker();
-        var queue = QueueNames.forgiving(broker, name);
+        var queue = QueueNames.forgiving(broker, name.in(tenant));
         require(broker, Permission.SEE, queue.name());
         return new CmqQueue(broker, queue, this);
     }
@@ -162,7 +229,7 @@ public final class Queues {
     /** The queue of exactly this name, to change or clear it; refuses as {@link #get} does, and with 4460/10210 another case. */
     public CmqQueue getExact(QueueName name) {
         var broker = broker();
-        return new CmqQueue(broker, QueueNames.exact(broker, name), this);
+        return new CmqQueue(broker, QueueNames.exact(broker, name.in(tenant)), this);
     }
 
     /**
@@ -205,15 +272,15 @@ public final class Queues {
     /** The queues that the caller may use whose name holds the search word, a page of them, ordered by name. */
     public Page<QueueRecord> list(Page.Query query) {
         var broker = broker();
-        return page(query, seen(broker, broker.queues()));
+        return page(query, seen(broker, all(broker)));
     }
 
     /** The queues that send their dead letters to this one; refuses with 4440/10100 when it does not exist. */
     public Page<QueueRecord> deadLetterSources(QueueName target, Page.Query query) {
         var broker = broker();
-        var queue = QueueNames.forgiving(broker, target);
+        var queue = QueueNames.forgiving(broker, target.in(tenant));
         require(broker, Permission.SEE, queue.name());
-        return page(query, seen(broker, DeadLetterRules.sourcesOf(queue.name(), broker.queues())));
+        return page(query, seen(broker, DeadLetterRules.sourcesOf(queue.name(), all(broker))));
     }
 
     private static Page<QueueRecord> page(Page.Query query, List<QueueRecord> all) {
@@ -255,7 +322,7 @@ public final class Queues {
 
     /** Runs a change of one queue after all earlier changes, on the queue as it is by then. */
     <T> CompletionStage<T> change(Broker broker, QueueName name, Change<T> change) {
-        return changes.run(broker, () -> change.apply(QueueNames.exact(broker, name), broker.queues()));
+        return changes.run(broker, () -> change.apply(QueueNames.exact(broker, name.in(tenant)), all(broker)));
     }
 
     private Broker broker() {

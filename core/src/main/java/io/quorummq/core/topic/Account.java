@@ -2,6 +2,7 @@
 package io.quorummq.core.topic;
 
 import io.quorummq.core.message.QueueName;
+import io.quorummq.core.tenant.TenantName;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
@@ -9,6 +10,11 @@ import java.util.function.Supplier;
 public interface Account {
     /** The id of the caller's credential; empty for this process itself, which may do everything. */
     String id();
+
+    /** Whose topics the caller means. */
+    default TenantName tenant() {
+        return TenantName.DEFAULT;
+    }
 
     /**
      * The queue of this name as it is spelled, to send to it; refuses with 4440/10100 when there is none, and with 4000/10461 when the

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * All CMQ topics as one caller may use them, and the rules of its calls. Refuses by throwing {@link io.quorummq.core.CmqException} or
@@ -33,7 +34,8 @@ public final class Topics {
 
     /** Creates a topic; refuses a name that exists in any case (4460/10550) and one topic too many (4450/10610). */
     public CompletionStage<Topic> create(
-            TopicName name, OptionalInt maxMessageBytes, FilterType filterType, boolean trace) {
+            TopicName given, OptionalInt maxMessageBytes, FilterType filterType, boolean trace) {
+        var name = given.in(account.tenant());
         if (limits.strictNames() && name.value().indexOf('_') >= 0) {
             throw CmqError.TOPIC_NAME_FORMAT.because("topicName", name, "letters, digits and hyphens");
         }
@@ -43,7 +45,7 @@ public final class Topics {
             broker.find(name).ifPresent(found -> {
                 throw CmqError.TOPIC_EXISTS.because("topicName", name, "another name, since there is " + found.name());
             });
-            var topics = broker.topics().size();
+            var topics = all().count();
             if (topics >= TOPICS_MAX) {
                 throw CmqError.TOO_MANY_TOPICS.because("topics", topics, "at most " + TOPICS_MAX);
             }
@@ -90,8 +92,7 @@ public final class Topics {
 
     /** The topics that the caller may use whose name holds the search word, a page of them, ordered by name. */
     public Page<Topic> list(Page.Query query) {
-        var seen = broker.topics().stream()
-                .filter(topic -> account.id().isEmpty()
+        var seen = all().filter(topic -> account.id().isEmpty()
                         || broker.lacking(account.id(), Permission.SEE, topic.name())
                                 .isEmpty())
                 .toList();
@@ -206,8 +207,13 @@ public final class Topics {
                 subscription -> subscription.name().value());
     }
 
+    private Stream<Topic> all() {
+        return broker.topics().stream().filter(topic -> topic.name().tenant().equals(account.tenant()));
+    }
+
     private Topic found(TopicName name) {
-        return broker.find(name).orElseThrow(() -> CmqError.TOPIC_NOT_FOUND.because("topicName", name));
+        return broker.find(name.in(account.tenant()))
+                .orElseThrow(() -> CmqError.TOPIC_NOT_FOUND.because("topicName", name));
     }
 
     private Subscription found(TopicName topic, SubscriptionName name) {

@@ -104,7 +104,12 @@ final class AttributeChangesTest {
 
         assertThat(changes.applyTo(QueueAttributes.DEFAULT, Limits.DEFAULT)).isEqualTo(QueueAttributes.UNSET);
         assertThat(Arrays.stream(Attribute.values()).filter(Attribute::isLimit))
-                .containsExactly(Attribute.MAX_MESSAGES, Attribute.MAX_MESSAGE_BYTES, Attribute.RETENTION);
+                .containsExactly(
+                        Attribute.MAX_MESSAGES,
+                        Attribute.MAX_MESSAGE_BYTES,
+                        Attribute.RETENTION,
+                        Attribute.MAX_REQUESTS,
+                        Attribute.MAX_BYTES);
         refuses(
                 CmqError.REWIND_OVER_RETENTION,
                 () -> AttributeChanges.none()

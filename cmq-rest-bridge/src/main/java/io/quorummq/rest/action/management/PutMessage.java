@@ -4,6 +4,7 @@ package io.quorummq.rest.action.management;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.message.NewMessage;
 import io.quorummq.core.queue.Queues;
+import io.quorummq.core.tenant.Traffic;
 import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
 import io.quorummq.rest.action.Params;
@@ -26,5 +27,10 @@ public final class PutMessage implements Action {
         return queues.management()
                 .put(params.required("queueName"), message.body())
                 .thenApply(id -> Reply.of("msgId", id.toString()));
+    }
+
+    @Override
+    public Traffic traffic() {
+        return Traffic.SEND;
     }
 }

@@ -4,6 +4,7 @@ package io.quorummq.rest.action.message;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.message.ReceiptHandle;
 import io.quorummq.core.queue.CmqQueue;
+import io.quorummq.core.tenant.Traffic;
 import io.quorummq.rest.action.Caller;
 import io.quorummq.rest.action.Params;
 import io.quorummq.rest.action.QueueAction;
@@ -69,5 +70,10 @@ public final class BatchDeleteMessage implements QueueAction {
     @Override
     public CmqError failure() {
         return CmqError.DELETE_MESSAGE_FAILED;
+    }
+
+    @Override
+    public Traffic traffic() {
+        return Traffic.SETTLE;
     }
 }

@@ -3,6 +3,7 @@ package io.quorummq.rest.action.message;
 
 import io.quorummq.core.CmqError;
 import io.quorummq.core.queue.CmqQueue;
+import io.quorummq.core.tenant.Traffic;
 import io.quorummq.rest.action.Caller;
 import io.quorummq.rest.action.Params;
 import io.quorummq.rest.action.QueueAction;
@@ -19,7 +20,9 @@ public final class BatchReceiveMessage implements QueueAction {
         return MessageParams.receive(queue, most, params, caller)
                 .thenApply(messages -> Reply.of(
                         "msgInfoList",
-                        messages.stream().map(MessageParams::members).toList()));
+                        messages.stream()
+                                .map(message -> MessageParams.members(message, queue))
+                                .toList()));
     }
 
     @Override
@@ -30,5 +33,10 @@ public final class BatchReceiveMessage implements QueueAction {
     @Override
     public CmqError failure() {
         return CmqError.RECEIVE_FAILED;
+    }
+
+    @Override
+    public Traffic traffic() {
+        return Traffic.RECEIVE;
     }
 }

@@ -4,6 +4,7 @@ package io.quorummq.rest.action.message;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.message.NewMessage;
 import io.quorummq.core.queue.CmqQueue;
+import io.quorummq.core.tenant.Traffic;
 import io.quorummq.rest.action.Caller;
 import io.quorummq.rest.action.Params;
 import io.quorummq.rest.action.QueueAction;
@@ -28,5 +29,10 @@ public final class BatchSendMessage implements QueueAction {
     @Override
     public CmqError failure() {
         return CmqError.SEND_FAILED;
+    }
+
+    @Override
+    public Traffic traffic() {
+        return Traffic.SEND;
     }
 }

@@ -3,6 +3,7 @@ package io.quorummq.rest.action.message;
 
 import io.quorummq.core.CmqError;
 import io.quorummq.core.queue.CmqQueue;
+import io.quorummq.core.tenant.Traffic;
 import io.quorummq.rest.action.Caller;
 import io.quorummq.rest.action.Params;
 import io.quorummq.rest.action.QueueAction;
@@ -28,5 +29,10 @@ public final class DeleteMessage implements QueueAction {
     @Override
     public CmqError failure() {
         return CmqError.DELETE_MESSAGE_FAILED;
+    }
+
+    @Override
+    public Traffic traffic() {
+        return Traffic.SETTLE;
     }
 }

@@ -108,7 +108,7 @@ final class MessageParams {
         return ReceiptHandle.parse(text);
     }
 
-    static Map<String, Object> members(Delivery message) {
+    static Map<String, Object> members(Delivery message, CmqQueue queue) {
         var members = new LinkedHashMap<String, Object>();
         members.put("msgBody", message.body());
         if (message.isBase64()) {
@@ -120,7 +120,7 @@ final class MessageParams {
         members.put("firstDequeueTime", message.firstReceived().getEpochSecond());
         members.put("nextVisibleTime", message.visibleAgain().getEpochSecond());
         members.put("dequeueCount", message.receiveCount());
-        DeadLetterMembers.add(message.deadLetter(), members);
+        DeadLetterMembers.add(message.deadLetter(), queue, members);
         return members;
     }
 

@@ -3,6 +3,7 @@ package io.quorummq.rest.action.message;
 
 import io.quorummq.core.CmqError;
 import io.quorummq.core.queue.CmqQueue;
+import io.quorummq.core.tenant.Traffic;
 import io.quorummq.rest.action.Caller;
 import io.quorummq.rest.action.Params;
 import io.quorummq.rest.action.QueueAction;
@@ -16,7 +17,7 @@ public final class ReceiveMessage implements QueueAction {
     @Override
     public CompletionStage<Reply> perform(CmqQueue queue, Params params, Caller caller) {
         return MessageParams.receive(queue, 1, params, caller)
-                .thenApply(messages -> Reply.of(MessageParams.members(messages.get(0))));
+                .thenApply(messages -> Reply.of(MessageParams.members(messages.get(0), queue)));
     }
 
     @Override
@@ -27,5 +28,10 @@ public final class ReceiveMessage implements QueueAction {
     @Override
     public CmqError failure() {
         return CmqError.RECEIVE_FAILED;
+    }
+
+    @Override
+    public Traffic traffic() {
+        return Traffic.RECEIVE;
     }
 }

@@ -56,13 +56,15 @@ public final class AttributeParams {
         members.put("queueName", queue.name().value());
         members.put("queueId", queue.id());
         for (var attribute : Attribute.values()) {
-            members.put(attribute.parameter(), attribute.of(queue.attributes()));
+            if (!attribute.isOptional() || queue.attributes().optional().containsKey(attribute)) {
+                members.put(attribute.parameter(), attribute.of(queue.attributes()));
+            }
         }
         // CMQ has no such member; the published SDKs pass over what they do not know.
         members.put(
                 "unlimited",
                 Arrays.stream(Attribute.values())
-                        .filter(attribute -> !attribute.binds(queue.attributes()))
+                        .filter(attribute -> !attribute.isOptional() && !attribute.binds(queue.attributes()))
                         .map(Attribute::parameter)
                         .toList());
         members.put("createTime", queue.created().getEpochSecond());

@@ -2,6 +2,7 @@
 package io.quorummq.rest.action.queue;
 
 import io.quorummq.core.CmqError;
+import io.quorummq.core.queue.Attribute;
 import io.quorummq.core.queue.Queues;
 import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
@@ -15,7 +16,7 @@ import java.util.concurrent.CompletionStage;
 
 /** Tells a queue's attributes, and how many of its messages are in which state. */
 public final class GetQueueAttributes implements Action {
-    /** CMQ answers its quotas here; ours binds nobody. */
+    /** CMQ's quotas, answered where the queue has none: they bind nobody. */
     private static final int BYTES_PER_SECOND = 52_428_800;
 
     private static final int REQUESTS_PER_SECOND = 5000;
@@ -36,9 +37,9 @@ public final class GetQueueAttributes implements Action {
         members.put(
                 "nextDelayedTime",
                 counts.nextDelayed().map(Instant::getEpochSecond).orElse(0L));
-        DeadLetterMembers.add(counts.deadLetter(), members);
-        members.put("Bps", BYTES_PER_SECOND);
-        members.put("qps", REQUESTS_PER_SECOND);
+        DeadLetterMembers.add(counts.deadLetter(), queue, members);
+        members.put("Bps", members.getOrDefault(Attribute.MAX_BYTES.parameter(), BYTES_PER_SECOND));
+        members.put("qps", members.getOrDefault(Attribute.MAX_REQUESTS.parameter(), REQUESTS_PER_SECOND));
         members.put("createUin", 0);
         members.put("tags", List.of());
         return CompletableFuture.completedStage(Reply.of(members));

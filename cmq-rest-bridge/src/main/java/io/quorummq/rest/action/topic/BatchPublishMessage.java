@@ -3,6 +3,7 @@ package io.quorummq.rest.action.topic;
 
 import io.quorummq.core.CmqError;
 import io.quorummq.core.queue.Queues;
+import io.quorummq.core.tenant.Traffic;
 import io.quorummq.rest.action.Action;
 import io.quorummq.rest.action.Caller;
 import io.quorummq.rest.action.Params;
@@ -24,5 +25,10 @@ public final class BatchPublishMessage implements Action {
     @Override
     public CmqError failure() {
         return CmqError.SEND_FAILED;
+    }
+
+    @Override
+    public Traffic traffic() {
+        return Traffic.SEND;
     }
 }

@@ -1,25 +1,34 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.amqp;
 
+import io.quorummq.core.artemis.tenant.SendRates;
 import java.time.Duration;
 import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
+import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.remoting.impl.netty.NettyConnection;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerConnectionPlugin;
 import org.apache.activemq.artemis.protocol.amqp.broker.ActiveMQProtonRemotingConnection;
 import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
+import org.jspecify.annotations.Nullable;
 
 /** Gives every new AMQP connection our handlers, which come after Artemis' own at each event. */
 public final class AmqpConnections implements ActiveMQServerConnectionPlugin {
     private final BiConsumer<ServerConsumer, MessageReference> refusals;
     private final Duration coalescing;
+    private final BiFunction<RemotingConnection, @Nullable SimpleString, SendRates> rates;
 
     /**
      * @param refusals learns which messages a consumer gives back and does not want again
      * @param coalescing how often a client that streams is read; zero: at once
      */
-    public AmqpConnections(BiConsumer<ServerConsumer, MessageReference> refusals, Duration coalescing) {
+    public AmqpConnections(
+            BiConsumer<ServerConsumer, MessageReference> refusals,
+            Duration coalescing,
+            BiFunction<RemotingConnection, @Nullable SimpleString, SendRates> rates) {
+        this.rates = rates;
         this.coalescing = coalescing;
         this.refusals = refusals;
     }
@@ -30,7 +39,7 @@ public final class AmqpConnections implements ActiveMQServerConnectionPlugin {
             var context = amqp.getAmqpConnection();
             context.addEventHandler(new LinkSelectors());
             context.addEventHandler(new Drains(context, refusals));
-            context.addEventHandler(new LinkRouting(context));
+            context.addEventHandler(new LinkRouting(context, address -> rates.apply(connection, address)));
             context.addEventHandler(new Transactions(context));
             context.addEventHandler(new IdleTimeouts(context));
             if (!coalescing.isZero() && amqp.getTransportConnection() instanceof NettyConnection netty) {

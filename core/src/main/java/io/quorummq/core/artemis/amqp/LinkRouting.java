@@ -4,6 +4,8 @@ package io.quorummq.core.artemis.amqp;
 import static org.apache.activemq.artemis.protocol.amqp.connect.federation.AMQPFederationConstants.FEDERATION_CONTROL_LINK;
 import static org.apache.activemq.artemis.protocol.amqp.connect.federation.AMQPFederationConstants.FEDERATION_EVENT_LINK;
 
+import io.quorummq.core.artemis.tenant.SendRates;
+import java.util.function.Function;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.ParameterisedAddress;
@@ -12,9 +14,7 @@ import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPSessionCallback;
 import org.apache.activemq.artemis.protocol.amqp.broker.ProtonProtocolManager;
 import org.apache.activemq.artemis.protocol.amqp.proton.AMQPConnectionContext;
-import org.apache.activemq.artemis.protocol.amqp.proton.AMQPSessionContext;
 import org.apache.activemq.artemis.protocol.amqp.proton.AmqpSupport;
-import org.apache.activemq.artemis.protocol.amqp.proton.ProtonServerReceiverContext;
 import org.apache.activemq.artemis.protocol.amqp.proton.handler.EventHandler;
 import org.apache.activemq.artemis.utils.CompositeAddress;
 import org.apache.qpid.proton.amqp.messaging.Source;
@@ -30,8 +30,10 @@ public final class LinkRouting implements EventHandler {
     private static final Logger LOG = LoggerFactory.getLogger(LinkRouting.class);
 
     private final AMQPConnectionContext connection;
+    private final Function<@Nullable SimpleString, SendRates> rates;
 
-    LinkRouting(AMQPConnectionContext connection) {
+    LinkRouting(AMQPConnectionContext connection, Function<@Nullable SimpleString, SendRates> rates) {
+        this.rates = rates;
         this.connection = connection;
     }
 
@@ -90,24 +92,9 @@ public final class LinkRouting implements EventHandler {
         try {
             connection
                     .getSessionExtension(receiver.getSession())
-                    .addReceiver(receiver, (session, link) -> new RememberingReceiver(connection, session, link));
+                    .addReceiver(receiver, (session, link) -> new PacedReceiver(connection, session, link, rates));
         } catch (Exception e) {
             throw new IllegalStateException(e);
-        }
-    }
-
-    private static final class RememberingReceiver extends ProtonServerReceiverContext {
-        RememberingReceiver(AMQPConnectionContext connection, AMQPSessionContext session, Receiver receiver) {
-            super(session.getSessionSPI(), connection, session, receiver);
-        }
-
-        @Override
-        protected @Nullable RoutingType deduceRoutingType(Message message) {
-            var decided = super.deduceRoutingType(message);
-            if (decided != message.getRoutingType()) {
-                message.setUserContext(LinkRouting.class, decided);
-            }
-            return decided;
         }
     }
 }

@@ -19,9 +19,12 @@ import io.quorummq.core.artemis.security.CallerPermissions;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.artemis.send.SendLimits;
 import io.quorummq.core.artemis.storage.Operation;
+import io.quorummq.core.artemis.tenant.ArtemisTenants;
+import io.quorummq.core.artemis.tenant.TenantEngine;
 import io.quorummq.core.artemis.topic.ArtemisTopics;
 import io.quorummq.core.artemis.topic.TopicEngine;
 import io.quorummq.core.artemis.trace.TraceEngine;
+import io.quorummq.core.credential.Credentials;
 import io.quorummq.core.management.Inventory;
 import io.quorummq.core.management.Management;
 import io.quorummq.core.message.DeduplicationId;
@@ -37,6 +40,9 @@ import io.quorummq.core.queue.QueueCounts;
 import io.quorummq.core.queue.QueueRecord;
 import io.quorummq.core.queue.RewindPreview;
 import io.quorummq.core.queue.TimeFigures;
+import io.quorummq.core.tenant.TenantName;
+import io.quorummq.core.tenant.Tenants;
+import io.quorummq.core.tenant.Traffic;
 import io.quorummq.core.thread.Calls;
 import io.quorummq.core.topic.TopicBroker;
 import io.quorummq.core.trace.Traces;
@@ -48,6 +54,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.Queue;
@@ -68,6 +75,8 @@ public final class ArtemisBroker implements Broker {
 
     private final TopicBroker topics;
     private final Traces traces;
+    private final Tenants tenants;
+    private final BooleanSupplier areAllUpgraded;
 
     public ArtemisBroker(
             ActiveMQServer server,
@@ -75,7 +84,10 @@ public final class ArtemisBroker implements Broker {
             CredentialSecurityManager security,
             SendLimits limits,
             RepeatedSends repeatedSends,
-            HeldAnswers answers) {
+            HeldAnswers answers,
+            Credentials credentials,
+            BooleanSupplier areAllUpgraded) {
+        this.areAllUpgraded = areAllUpgraded;
         this.server = server;
         this.repeatedSends = repeatedSends;
         this.context = context;
@@ -87,6 +99,8 @@ public final class ArtemisBroker implements Broker {
         this.sender = new CmqSender(server, repeatedSends, limits, context.clock());
         this.deletion = new LeasedDeletion(server, answers);
         this.control = new Calls(server.getExecutorFactory().getExecutor());
+        this.tenants = new ArtemisTenants(
+                server, context.part(TenantEngine.class), credentials, permissions::mayManage, areAllUpgraded, control);
         this.topics = new ArtemisTopics(
                 server, context.part(TopicEngine.class), permissions, limits, context.clock(), control);
     }
@@ -97,18 +111,33 @@ public final class ArtemisBroker implements Broker {
     }
 
     @Override
+    public Optional<Tenants> tenants() {
+        return Optional.of(tenants);
+    }
+
+    @Override
     public Traces traces() {
         return traces;
     }
 
     @Override
     public Inventory inventory(String account) {
-        return context.part(ManagementEngine.class).inventory(account, topics);
+        return context.part(ManagementEngine.class).inventory(account, Optional.empty(), topics);
+    }
+
+    @Override
+    public Inventory inventory(String account, TenantName tenant) {
+        return context.part(ManagementEngine.class).inventory(account, Optional.of(tenant), topics);
     }
 
     @Override
     public Management management(String account) {
-        return context.part(ManagementEngine.class).management(account, control, this::deleteAll);
+        return context.part(ManagementEngine.class).management(account, Optional.empty(), control, this::deleteAll);
+    }
+
+    @Override
+    public Management management(String account, TenantName tenant) {
+        return context.part(ManagementEngine.class).management(account, Optional.of(tenant), control, this::deleteAll);
     }
 
     @Override
@@ -152,6 +181,8 @@ public final class ArtemisBroker implements Broker {
             if (server.getPostOffice().getBinding(address) != null) {
                 throw CmqError.QUEUE_EXISTS.exception();
             }
+            requireAllToKnow(attributes);
+            context.part(TenantEngine.class).requireRoom(QueueAddress.queue(address));
             var pending = new QueueRecord(name, "", attributes, true, now, now);
             // the record first: a queue whose rules are lost would be worse than rules without a queue
             records.store(pending);
@@ -167,6 +198,7 @@ public final class ArtemisBroker implements Broker {
     public CompletionStage<QueueRecord> update(QueueRecord queue, QueueAttributes attributes) {
         return control.call(() -> {
             var gate = gate(queue.name());
+            requireAllToKnow(attributes);
             var modified = Instant.ofEpochMilli(context.now());
             var updated = new QueueRecord(queue.name(), queue.id(), attributes, true, queue.created(), modified);
             records.store(updated);
@@ -282,13 +314,30 @@ public final class ArtemisBroker implements Broker {
         if (gate.leases().areFull()) {
             throw CmqError.TOO_MANY_INACTIVE.because("queueName", queue.name());
         }
-        return gate.receiver().receive(max, wait, queue.attributes().visibilityTimeout());
+        gate.rules().rate().admit(Traffic.RECEIVE, Duration.ZERO);
+        return gate.rules()
+                .tenant()
+                .waiting(
+                        wait,
+                        () -> gate.receiver()
+                                .receive(max, wait, queue.attributes().visibilityTimeout()));
     }
 
     @Override
     public CompletionStage<List<ReceiptHandle>> deleteLeased(QueueRecord queue, List<ReceiptHandle> handles) {
         var gate = gate(queue.name());
         return deletion.delete(gate, gate.leases(), handles);
+    }
+
+    private void requireAllToKnow(QueueAttributes attributes) {
+        attributes.optional().forEach((attribute, value) -> {
+            if (!areAllUpgraded.getAsBoolean()) {
+                throw CmqError.PARAMETERS_ERROR.because(
+                        attribute.parameter(),
+                        value,
+                        "once every node knows it; 'quorummq cluster status' names those that are older");
+            }
+        });
     }
 
     private GateQueue gate(QueueName name) {

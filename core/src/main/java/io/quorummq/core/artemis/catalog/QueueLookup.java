@@ -38,13 +38,16 @@ public final class QueueLookup {
 
     /** Whether this is a queue as all protocols understand it, and CMQ callers may see it. */
     static boolean isShared(Queue queue) {
-        return queue instanceof GateQueue
+        return queue instanceof GateQueue gate
                 && isQueueOfItsAddress(queue)
                 && queue.isDurable()
                 && !queue.isTemporary()
                 && !queue.isInternalQueue()
                 && !queue.isNonDestructive()
-                && QueueAddress.nameOf(queue.getName()).isPresent();
+                && QueueAddress.nameOf(queue.getName())
+                        .filter(name ->
+                                name.tenant().equals(gate.rules().tenant().name()))
+                        .isPresent();
     }
 
     /** Whether messages that are sent to a queue of this one's name come here. */

@@ -4,9 +4,11 @@ package io.quorummq.core.artemis.catalog;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonToken;
 import io.quorummq.core.message.QueueName;
+import io.quorummq.core.queue.Attribute;
 import io.quorummq.core.queue.DeadLetterPolicy;
 import io.quorummq.core.queue.QueueAttributes;
 import io.quorummq.core.queue.QueueRecord;
+import io.quorummq.core.tenant.TenantName;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.time.Duration;
@@ -14,6 +16,10 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The stored form of a {@link QueueRecord}; its name and id are those of the queue, and not in it. */
 final class QueueRecordJson {
@@ -35,6 +41,9 @@ final class QueueRecordJson {
             json.writeNumberField("maxMessageBytes", attributes.maxMessageBytes());
             json.writeNumberField("retention", attributes.retention().toSeconds());
             json.writeNumberField("rewind", attributes.rewind().toSeconds());
+            for (var set : new TreeMap<>(attributes.optional()).entrySet()) {
+                json.writeNumberField(set.getKey().parameter(), set.getValue());
+            }
             if (attributes.trace()) {
                 json.writeBooleanField("trace", true);
             }
@@ -72,8 +81,12 @@ final class QueueRecordJson {
                 Math.toIntExact(number(fields, "maxMessageBytes")),
                 seconds(fields, "retention"),
                 seconds(fields, "rewind"),
-                policy(fields),
-                Boolean.parseBoolean(fields.get("trace")));
+                policy(fields, name.tenant()),
+                Boolean.parseBoolean(fields.get("trace")),
+                Stream.of(Attribute.values())
+                        .filter(attribute -> attribute.isOptional() && fields.containsKey(attribute.parameter()))
+                        .collect(Collectors.toMap(
+                                Function.identity(), attribute -> number(fields, attribute.parameter()))));
         return new QueueRecord(
                 name,
                 id,
@@ -83,7 +96,7 @@ final class QueueRecordJson {
                 Instant.ofEpochSecond(number(fields, "modified")));
     }
 
-    private static Optional<DeadLetterPolicy> policy(Map<String, String> fields) {
+    private static Optional<DeadLetterPolicy> policy(Map<String, String> fields, TenantName tenant) {
         var target = fields.get("deadLetterQueue");
         if (target == null) {
             return Optional.empty();
@@ -91,8 +104,8 @@ final class QueueRecordJson {
         return Optional.of(
                 fields.containsKey("maxReceiveCount")
                         ? new DeadLetterPolicy.ByReceiveCount(
-                                new QueueName(target), Math.toIntExact(number(fields, "maxReceiveCount")))
-                        : new DeadLetterPolicy.ByAge(new QueueName(target), seconds(fields, "maxTimeToLive")));
+                                new QueueName(tenant, target), Math.toIntExact(number(fields, "maxReceiveCount")))
+                        : new DeadLetterPolicy.ByAge(new QueueName(tenant, target), seconds(fields, "maxTimeToLive")));
     }
 
     private static Duration seconds(Map<String, String> fields, String key) {

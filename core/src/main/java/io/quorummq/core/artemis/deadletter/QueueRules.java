@@ -1,11 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.deadletter;
 
+import io.quorummq.core.CmqError;
+import io.quorummq.core.CmqException;
 import io.quorummq.core.artemis.message.MessageMapper;
 import io.quorummq.core.artemis.part.QueueAddress;
+import io.quorummq.core.artemis.tenant.TenantUsage;
+import io.quorummq.core.queue.Attribute;
 import io.quorummq.core.queue.DeadLetterPolicy;
 import io.quorummq.core.queue.QueueAttributes;
 import io.quorummq.core.queue.QueueRecord;
+import io.quorummq.core.tenant.Quota;
+import io.quorummq.core.tenant.RateLimiter;
 import java.time.Duration;
 import java.util.Optional;
 import org.apache.activemq.artemis.api.core.Message;
@@ -15,7 +21,35 @@ import org.jspecify.annotations.Nullable;
 
 /** What CMQ's attributes of a queue say about one of its messages; they bind only a queue that CMQ has touched, as far as they were set. */
 public final class QueueRules {
+    private final TenantUsage tenant;
+    private final RateLimiter rate = new RateLimiter(this::limit, this::throttled, System::nanoTime);
     private volatile @Nullable QueueRecord record;
+
+    public QueueRules(TenantUsage tenant) {
+        this.tenant = tenant;
+    }
+
+    /** Whose queue it is. */
+    public TenantUsage tenant() {
+        return tenant;
+    }
+
+    /** Of this queue alone. */
+    public RateLimiter rate() {
+        return rate;
+    }
+
+    private long limit(Quota quota) {
+        var known = record;
+        return known == null
+                ? Quota.NONE
+                : (quota == Quota.BYTES ? Attribute.MAX_BYTES : Attribute.MAX_REQUESTS).of(known.attributes());
+    }
+
+    private CmqException throttled(Quota quota) {
+        return CmqError.THROTTLED.because(
+                "queueName", record().orElseThrow().name(), quota.parameter() + "=" + limit(quota));
+    }
 
     /** What CMQ knows of the queue; empty where CMQ may not see it. */
     public Optional<QueueRecord> record() {

@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.lease;
 
 import io.quorummq.core.visibility.HiddenTotals;
 import io.quorummq.core.visibility.VisibilityTable;
+import java.util.function.LongSupplier;
 import java.util.stream.LongStream;
 
 /**
@@ -12,7 +13,12 @@ import java.util.stream.LongStream;
  * @param ofBroker what all queues together may have
  * @param hidden what they have, and what else they keep back
  */
-public record LeaseLimits(Room ofQueue, Room ofBroker, HiddenTotals hidden) {
+public record LeaseLimits(Room ofQueue, Room ofBroker, HiddenTotals hidden, LongSupplier leftOfTenant) {
+    /** For a queue whose tenant may lease so many more. */
+    public LeaseLimits within(LongSupplier left) {
+        return new LeaseLimits(ofQueue, ofBroker, hidden, left);
+    }
+
     /**
      * How many of some messages may be leased, from the first on. What is counted between two looks may cross a bound; so each batch
      * looks once more when it is handed out.
@@ -24,7 +30,9 @@ public record LeaseLimits(Room ofQueue, Room ofBroker, HiddenTotals hidden) {
         var inQueue = ofQueue.without(table.leased(), table.leasedBytes());
         var inBroker = ofBroker.without(hidden.leased(), hidden.leasedBytes());
         var fit = 0;
-        for (var sizes = bytes.iterator(); sizes.hasNext() && inQueue.isOpen() && inBroker.isOpen(); fit++) {
+        for (var sizes = bytes.iterator();
+                sizes.hasNext() && fit < leftOfTenant.getAsLong() && inQueue.isOpen() && inBroker.isOpen();
+                fit++) {
             var size = sizes.nextLong();
             inQueue = inQueue.without(1, size);
             inBroker = inBroker.without(1, size);

@@ -87,7 +87,7 @@ record ArtemisInventory(ActiveMQServer server, EngineContext context, TopicBroke
     @Override
     public List<TopicFigures> topics() {
         var ids = cmqTopics.topics().stream()
-                .collect(Collectors.toMap(topic -> topic.name().value(), Topic::id));
+                .collect(Collectors.toMap(topic -> topic.name().address(), Topic::id));
         var subscribers = server.getPostOffice()
                 .getAllBindings()
                 .filter(binding -> !(binding.getBindable() instanceof Queue queue

@@ -57,7 +57,7 @@ record ArtemisManagement(
     @Override
     public CompletionStage<Move> cancel(String moveId) {
         var move = running.all().stream()
-                .filter(any -> any.progress().id().equals(moveId))
+                .filter(any -> any.progress().id().equals(moveId) && operator.reaches(any.address()))
                 .findAny()
                 .orElseThrow(() -> CmqError.PARAMETERS_ERROR.because("moveId", moveId, "one that DescribeMoves lists"));
         operator.require("moveId", moveId, Permission.RECEIVE, move.address());

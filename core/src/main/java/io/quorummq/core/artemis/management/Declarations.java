@@ -61,6 +61,7 @@ record Declarations(ActiveMQServer server, Operator operator) {
                 .setNonDestructive(wanted.isNonDestructive())
                 .setExclusive(wanted.isExclusive())
                 .setMaxConsumers(wanted.maxConsumers());
+        operator.tenants().requireRoom(queue);
         server.createQueue(
                 wanted.lastValueKey().isEmpty() ? queue : queue.setLastValueKey(wanted.lastValueKey()), true);
         return true;
@@ -69,6 +70,7 @@ record Declarations(ActiveMQServer server, Operator operator) {
     boolean declareTopic(String name) throws Exception {
         var address = checked("topicName", name);
         operator.require("topicName", name, Permission.CREATE, address);
+        operator.tenants().requireRoomForTopic(address);
         var known = server.getAddressInfo(address);
         if (known == null) {
             return server.addAddressInfo(new AddressInfo(address, RoutingType.MULTICAST));
@@ -82,6 +84,7 @@ record Declarations(ActiveMQServer server, Operator operator) {
         if (text.length() > NAME_LENGTH_MAX
                 || CompositeAddress.isFullyQualified(text)
                 || InternalQueues.of(name).isPresent()
+                || !operator.reaches(name)
                 || name.startsWith(server.getConfiguration().getManagementAddress())) {
             throw CmqError.PARAMETERS_ERROR.because(
                     parameter,

@@ -6,11 +6,14 @@ import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.security.CallerPermissions;
 import io.quorummq.core.artemis.send.Room;
 import io.quorummq.core.artemis.send.SendLimits;
+import io.quorummq.core.artemis.tenant.TenantEngine;
 import io.quorummq.core.management.Inventory;
 import io.quorummq.core.management.Management;
+import io.quorummq.core.tenant.TenantName;
 import io.quorummq.core.thread.Calls;
 import io.quorummq.core.topic.TopicBroker;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -46,8 +49,8 @@ public final class ManagementEngine implements EnginePart, ActiveMQServerQueuePl
     }
 
     /** As the credential of this id may see it; all for an empty one. */
-    public Inventory inventory(String account, TopicBroker topics) {
-        return new ArtemisInventory(server, context, topics, new Operator(server, permissions, account));
+    public Inventory inventory(String account, Optional<TenantName> tenant, TopicBroker topics) {
+        return new ArtemisInventory(server, context, topics, operator(account, tenant));
     }
 
     /**
@@ -56,9 +59,13 @@ public final class ManagementEngine implements EnginePart, ActiveMQServerQueuePl
      * @param control where queues are made and deleted, one after the other
      * @param clear deletes all messages of a queue, and completes when that is durable
      */
-    public Management management(String account, Calls control, Function<Queue, CompletionStage<Void>> clear) {
-        return new ArtemisManagement(
-                new Operator(server, permissions, account), transfers, moves, census, control, clear, nanoTime);
+    public Management management(
+            String account, Optional<TenantName> tenant, Calls control, Function<Queue, CompletionStage<Void>> clear) {
+        return new ArtemisManagement(operator(account, tenant), transfers, moves, census, control, clear, nanoTime);
+    }
+
+    private Operator operator(String account, Optional<TenantName> tenant) {
+        return new Operator(server, permissions, account, context.part(TenantEngine.class), tenant);
     }
 
     @Override

@@ -72,6 +72,7 @@ final class MoveBatch {
         var target = operator.server().locateQueue(name);
         // a sender can write any origin into its message
         if (target == null
+                || !operator.reaches(target.getAddress())
                 || (target.isInternalQueue() && !InternalQueues.PUSH.include(target.getName()))
                 || InternalQueues.DELAY.include(target.getName())) {
             return "there is no queue " + OneLine.of(name, 200);

@@ -5,6 +5,8 @@ import io.quorummq.core.CmqError;
 import io.quorummq.core.Permission;
 import io.quorummq.core.artemis.part.InternalQueues;
 import io.quorummq.core.artemis.security.CallerPermissions;
+import io.quorummq.core.artemis.tenant.TenantEngine;
+import io.quorummq.core.tenant.TenantName;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.activemq.artemis.api.core.SimpleString;
@@ -16,8 +18,14 @@ import org.apache.activemq.artemis.core.server.Queue;
  * The queues that one credential may use.
  *
  * @param account its id; empty for this process itself
+ * @param tenant whose queues alone it works on; empty for all
  */
-record Operator(ActiveMQServer server, CallerPermissions permissions, String account) {
+record Operator(
+        ActiveMQServer server,
+        CallerPermissions permissions,
+        String account,
+        TenantEngine tenants,
+        Optional<TenantName> tenant) {
     Stream<Queue> queues() {
         var isManager = isManager();
         return server.getPostOffice()
@@ -26,7 +34,8 @@ record Operator(ActiveMQServer server, CallerPermissions permissions, String acc
                 .filter(Queue.class::isInstance)
                 .map(Queue.class::cast)
                 // whoever knows the name of a temporary queue may use it
-                .filter(queue -> isOfClients(queue) && (queue.isTemporary() ? isManager : sees(queue.getAddress())));
+                .filter(queue -> isOfClients(queue)
+                        && (queue.isTemporary() ? isManager && reaches(queue.getAddress()) : sees(queue.getAddress())));
     }
 
     private static boolean isOfClients(Queue queue) {
@@ -36,7 +45,10 @@ record Operator(ActiveMQServer server, CallerPermissions permissions, String acc
     /** The queue that this parameter names, to do this with it. */
     Queue queue(String parameter, String name, Permission permission) {
         var queue = server.locateQueue(name);
-        if (queue == null || !isOfClients(queue) || !queue.getName().toString().equals(name)) {
+        if (queue == null
+                || !isOfClients(queue)
+                || !reaches(queue.getAddress())
+                || !queue.getName().toString().equals(name)) {
             throw CmqError.QUEUE_NOT_FOUND.because(parameter, name);
         }
         require(parameter, name, permission, queue.getAddress());
@@ -51,7 +63,16 @@ record Operator(ActiveMQServer server, CallerPermissions permissions, String acc
     }
 
     boolean sees(SimpleString address) {
-        return lacking(Permission.SEE, address).isEmpty();
+        return reaches(address) && lacking(Permission.SEE, address).isEmpty();
+    }
+
+    boolean reaches(SimpleString address) {
+        return tenant.isEmpty() || tenant.get().equals(tenants.owners().of(address.toString()));
+    }
+
+    /** Whether this user belongs to the tenant. */
+    boolean knows(String user) {
+        return tenant.isEmpty() || tenant.get().equals(permissions.tenantOf(user));
     }
 
     boolean isManager() {

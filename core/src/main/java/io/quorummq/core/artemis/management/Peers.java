@@ -25,6 +25,7 @@ record Peers(ActiveMQServer server, Operator operator) {
         var isManager = operator.isManager();
         return server.getRemotingService().getConnections().stream()
                 .map(connection -> figuresOf(connection, sessions.getOrDefault(connection.getID(), List.of())))
+                .filter(connection -> operator.knows(connection.peer().user()))
                 .filter(connection -> isManager || connection.peer().user().equals(operator.account()))
                 .sorted(Comparator.comparingLong(connection -> connection.peer().since()))
                 .toList();

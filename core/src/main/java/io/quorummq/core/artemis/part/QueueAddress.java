@@ -13,12 +13,12 @@ public final class QueueAddress {
 
     /** Where messages for the queue of this name go. */
     public static SimpleString of(QueueName name) {
-        return SimpleString.of(name.value());
+        return SimpleString.of(name.address());
     }
 
     /** What CMQ callers name the queue at this address, if CMQ's grammar lets them name it. */
     public static Optional<QueueName> nameOf(SimpleString address) {
-        return Optional.of(address.toString()).filter(QueueName::isValid).map(QueueName::new);
+        return QueueName.at(address.toString());
     }
 
     /** The queue at this address as CMQ callers make it: it stays when nobody uses it. */

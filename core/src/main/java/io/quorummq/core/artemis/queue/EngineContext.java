@@ -1,12 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue;
 
+import io.quorummq.core.artemis.deadletter.QueueRules;
 import io.quorummq.core.artemis.lease.LeaseLimits;
 import io.quorummq.core.artemis.part.EnginePart;
+import io.quorummq.core.artemis.tenant.TenantEngine;
 import io.quorummq.core.visibility.HiddenTotals;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.random.RandomGenerator;
+import org.apache.activemq.artemis.api.core.SimpleString;
 
 /** What the queues of one engine share: clock, limits and parts. */
 public final class EngineContext {
@@ -59,8 +62,13 @@ public final class EngineContext {
         return leaseLimits.hidden();
     }
 
-    LeaseLimits leaseLimits() {
-        return leaseLimits;
+    LeaseLimits leaseLimits(QueueRules of) {
+        return leaseLimits.within(of.tenant()::leasesLeft);
+    }
+
+    /** For a new queue at this address. */
+    QueueRules rulesAt(SimpleString address) {
+        return new QueueRules(part(TenantEngine.class).at(address));
     }
 
     /** Whether clients are let in, so that messages may leave their queues. */

@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
 public final class GateQueue extends QueueImpl implements Traced, DeadLetterSource {
     private final ActiveMQServer server;
     private final VisibilityTable<MessageReference> table;
-    private final QueueRules rules = new QueueRules();
+    private final QueueRules rules;
     private final DueMessages due;
     private final Gate gate;
     private final Leases leases;
@@ -81,22 +81,23 @@ public final class GateQueue extends QueueImpl implements Traced, DeadLetterSour
                 server,
                 factory);
         this.server = server;
+        this.rules = context.rulesAt(getAddress());
         this.trace = context.part(TraceEngine.class).traceOf(this, rules::isTraced);
-        this.table = new VisibilityTable<>(context.totals());
-        var clock = context.clock();
+        this.table = new VisibilityTable<>(rules.tenant().hidden());
+
         var storage = server.getStorageManager();
         var places = new PlaceJournal(this, storage);
         var delays = context.part(DelayEngine.class);
         this.due = new DueMessages(this, context, delays, places);
-        var alarm =
-                new Alarm(server.getScheduledPool(), clock, () -> getExecutor().execute(due::release));
-        this.gate = new Gate(this, table, rules, places, clock, alarm);
-        this.leases = new Leases(this, gate, context.leaseLimits(), server, context.random());
+        var alarm = new Alarm(
+                server.getScheduledPool(), context.clock(), () -> getExecutor().execute(due::release));
+        this.gate = new Gate(this, table, rules, places, context.clock(), alarm);
+        this.leases = new Leases(this, gate, context.leaseLimits(rules), server, context.random());
         this.hidden = new HiddenMessages(this, table, delays);
         this.clearing = new Clearing(this, storage);
         this.cleared = new ClearedMessages(this, storage);
         this.purge = new Purge(this, storage, delays, clearing, cleared, branches);
-        var deadLetters = new DeadLetters(server, clock);
+        var deadLetters = new DeadLetters(server, context.clock());
         this.removals = new Removals(this, rules, deadLetters);
         this.redelivery = new Redelivery(this, rules, deadLetters, leases, delays, server, context);
         this.receiver = new Receiver(this, server);

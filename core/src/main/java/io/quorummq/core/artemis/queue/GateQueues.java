@@ -12,10 +12,12 @@ public final class GateQueues {
 
     void add(GateQueue queue) {
         queues.put(queue.getID(), queue);
+        queue.rules().tenant().queues().add(queue);
     }
 
     void remove(GateQueue queue) {
         queues.remove(queue.getID(), queue);
+        queue.rules().tenant().queues().remove(queue);
         queue.table().close();
     }
 

@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.security;
 
 import io.quorummq.core.Permission;
+import io.quorummq.core.tenant.TenantName;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.activemq.artemis.api.core.SimpleString;
@@ -25,6 +26,10 @@ public final class CallerPermissions {
             lacking.ifPresent(missing -> security.tell(account, "a CMQ client", missing, address.toString()));
         }
         return lacking;
+    }
+
+    public TenantName tenantOf(String account) {
+        return security.tenantOf(account);
     }
 
     /** Whether the credential of this id may manage the whole broker. */

@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.security;
 
+import io.quorummq.core.artemis.tenant.Owners;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.Credentials;
 import io.quorummq.core.credential.Refusals;
+import io.quorummq.core.tenant.TenantName;
 import java.security.Principal;
 import java.security.SecureRandom;
 import java.time.InstantSource;
@@ -67,6 +69,12 @@ public final class CredentialSecurityManager implements ActiveMQSecurityManager5
         if (credential == null) {
             return refused(user, connection, "there is no such credential");
         }
+        if (!credential.tenant().isDefault()
+                && connection != null
+                && connection.getProtocolName().startsWith("MQTT")) {
+            // Artemis keeps MQTT's sessions by client id, and hands one to whoever comes with that id
+            return refused(user, connection, "MQTT is for the default tenant alone");
+        }
         var subject = connection == null ? null : connection.getSubject();
         var login = Login.of(subject);
         if (login != null && login.isRepeated(credential, password)) {
@@ -111,6 +119,28 @@ public final class CredentialSecurityManager implements ActiveMQSecurityManager5
         return credential != null
                 && login.isRepeated(credential, session.getPassword())
                 && permissions.allow(credential, CheckType.SEND, address);
+    }
+
+    /** Whether this address exists for a user; every one does for this process itself. */
+    public boolean reaches(@Nullable String user, SimpleString address) {
+        return user == null
+                || !owners().areSeveral()
+                || credentials
+                        .find(user)
+                        .map(credential -> permissions.reaches(credential, address.toString()))
+                        .orElse(true);
+    }
+
+    /** The default tenant for who has no credential, as this process itself. */
+    public TenantName tenantOf(@Nullable String user) {
+        return Optional.ofNullable(user)
+                .flatMap(credentials::find)
+                .map(Credential::tenant)
+                .orElse(TenantName.DEFAULT);
+    }
+
+    public Owners owners() {
+        return permissions.owners();
     }
 
     /** Logs a refusal. */

@@ -23,6 +23,12 @@ public final class OpenWireClients {
 
     private static final ThreadLocal<@Nullable Command> LAST = new ThreadLocal<>();
 
+    private final CredentialSecurityManager security;
+
+    public OpenWireClients(CredentialSecurityManager security) {
+        this.security = security;
+    }
+
     /** Sees all commands of OpenWire, whose classes this module does not know; empty if nobody speaks it here. */
     public Optional<BaseInterceptor<?>> interceptor() {
         try {
@@ -34,19 +40,32 @@ public final class OpenWireClients {
         }
     }
 
-    private Object intercept(Object proxy, Method method, Object[] arguments) {
+    private Object intercept(Object proxy, Method method, Object[] arguments) throws ReflectiveOperationException {
         return switch (method.getName()) {
             case "intercept" -> {
                 if (FOR_ANYBODY.contains(arguments[0].getClass().getSimpleName())
                         && arguments[1] instanceof SecurityAuth client) {
                     LAST.set(new Command(client, OperationContextImpl.getContext()));
                 }
+                prefixClientId(arguments[0]);
                 yield true;
             }
             case "equals" -> proxy == arguments[0];
             case "hashCode" -> System.identityHashCode(proxy);
             default -> getClass().getSimpleName();
         };
+    }
+
+    /** Artemis keeps client ids in one space. */
+    private void prefixClientId(Object command) throws ReflectiveOperationException {
+        var kind = command.getClass();
+        if (!kind.getSimpleName().equals("ConnectionInfo")) {
+            return;
+        }
+        var tenant = security.tenantOf((String) kind.getMethod("getUserName").invoke(command));
+        if (!tenant.isDefault() && kind.getMethod("getClientId").invoke(command) instanceof String id) {
+            kind.getMethod("setClientId", String.class).invoke(command, tenant.addressOf(id));
+        }
     }
 
     /** The client whose command this thread performs; null if it performs none of these. */

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.security;
 
+import io.quorummq.core.artemis.tenant.Owners;
 import io.quorummq.core.credential.Credential;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -14,9 +15,7 @@ import org.apache.activemq.artemis.core.config.Configuration;
 import org.apache.activemq.artemis.core.security.CheckType;
 import org.apache.activemq.artemis.core.security.Role;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
-import org.apache.activemq.artemis.utils.OpenWireUUIDUtil;
 import org.apache.activemq.artemis.utils.SecurityFormatter;
-import org.apache.activemq.artemis.utils.UUID;
 
 /**
  * What {@code <security-settings>} allow, as in Artemis, and what Artemis itself leaves open. Without such settings everybody may do
@@ -37,6 +36,7 @@ public final class Permissions {
             CheckType.BROWSE);
 
     private final boolean areSet;
+    private final Owners owners = new Owners();
     private final Supplier<ActiveMQServer> server;
 
     /** @param server asked when somebody wants to do something */
@@ -53,6 +53,10 @@ public final class Permissions {
 
     /** @param granted what the setting for this address grants */
     boolean allow(Credential credential, Set<Role> granted, CheckType permission, String address) {
+        return reaches(credential, address) && rolesAllow(credential, granted, permission, address);
+    }
+
+    private boolean rolesAllow(Credential credential, Set<Role> granted, CheckType permission, String address) {
         if (!areSet || credential.isUnlimited()) {
             return true;
         }
@@ -66,11 +70,40 @@ public final class Permissions {
     /** As {@link #allow}, with the setting for this address looked up. */
     boolean allow(Credential credential, CheckType permission, SimpleString address) {
         return !areSet
-                || allow(
+                ? reaches(credential, address.toString())
+                : allow(
                         credential,
                         server.get().getSecurityRepository().getMatch(address.toString()),
                         permission,
                         address.toString());
+    }
+
+    public Owners owners() {
+        return owners;
+    }
+
+    /** Whether the address exists for this credential at all, whatever its roles: that of its tenant, and every one for an operator. */
+    boolean reaches(Credential credential, String address) {
+        if (!credential.tenant().isDefault()) {
+            return owners.of(address).equals(credential.tenant());
+        }
+        if (!owners.areSeveral() || (owners.of(address).isDefault() && !tellsOfAll(address))) {
+            return true;
+        }
+        var management = server.get().getConfiguration().getManagementAddress().toString();
+        return rolesAllow(
+                credential, server.get().getSecurityRepository().getMatch(management), CheckType.MANAGE, management);
+    }
+
+    private boolean tellsOfAll(String address) {
+        var configuration = server.get().getConfiguration();
+        var wildcards = configuration.getWildcardConfiguration();
+        var notifications = configuration.getManagementNotificationAddress().toString();
+        if (!wildcards.isWild(address)) {
+            return address.equals(notifications);
+        }
+        return Owners.spansAll(address, wildcards)
+                || new AddressPattern(address, wildcards).meets(new AddressPattern(notifications, wildcards));
     }
 
     private static boolean isGranted(Credential credential, Set<Role> granted, CheckType permission) {
@@ -129,7 +162,7 @@ public final class Permissions {
      * temporary, but for the form of its name, and only who was told that name can use it.
      */
     private boolean isOfTemporaryQueue(CheckType permission, String address) {
-        if (!OF_TEMPORARY_QUEUES.contains(permission) || !(UUID.isUUID(address) || OpenWireUUIDUtil.isUUID(address))) {
+        if (!OF_TEMPORARY_QUEUES.contains(permission) || !Owners.isRandom(address)) {
             return false;
         }
         var known = server.get().getAddressInfo(SimpleString.of(address));

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.security;
 
-import java.lang.invoke.MethodHandles;
+import io.quorummq.core.artemis.part.PrivateField;
 import java.lang.invoke.VarHandle;
 import javax.security.auth.Subject;
 import org.apache.activemq.artemis.api.core.SimpleString;
@@ -17,7 +17,9 @@ import org.jspecify.annotations.Nullable;
  * it, as the key of a cache that is off. Nothing is remembered, so a changed credential or setting counts at once.
  */
 public final class SessionSecurity implements SecurityStore {
-    private static final VarHandle SUCCESSES = successes();
+    /** Artemis' metrics and management read its own count. */
+    private static final VarHandle SUCCESSES =
+            PrivateField.of(SecurityStoreImpl.class, "authorizationSuccessCount", long.class);
 
     private final SecurityStore artemis;
     private final CredentialSecurityManager credentials;
@@ -97,15 +99,5 @@ public final class SessionSecurity implements SecurityStore {
     @Override
     public long getAuthorizationFailureCount() {
         return artemis.getAuthorizationFailureCount();
-    }
-
-    /** Artemis' metrics and management read its own count. */
-    private static VarHandle successes() {
-        try {
-            return MethodHandles.privateLookupIn(SecurityStoreImpl.class, MethodHandles.lookup())
-                    .findVarHandle(SecurityStoreImpl.class, "authorizationSuccessCount", long.class);
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("this Artemis counts authorizations otherwise", e);
-        }
     }
 }

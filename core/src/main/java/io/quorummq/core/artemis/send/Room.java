@@ -3,7 +3,12 @@ package io.quorummq.core.artemis.send;
 
 import io.quorummq.core.CmqError;
 import io.quorummq.core.artemis.queue.GateQueue;
+import io.quorummq.core.message.NewMessage;
 import io.quorummq.core.queue.SendRules;
+import io.quorummq.core.tenant.Traffic;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.LongSupplier;
 import org.apache.activemq.artemis.core.paging.PagingStore;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.settings.impl.AddressFullMessagePolicy;
@@ -23,9 +28,20 @@ public final class Room {
         refuseWhenDiskIsFull();
         refuseWhereSendersWait(queue.getPagingStore());
         rules.checkRoom(queue.getMessageCount(), messages);
+        if (areDelayed) {
+            queue.rules().tenant().requireRoomForDelayed(messages);
+        }
         if (areDelayed && queue.hidden().delayed() + messages > limits.delayedMessagesMax()) {
             throw CmqError.TOO_MANY_INACTIVE.because("queueName", queue.getName());
         }
+    }
+
+    /** Counts a send against the rates of its queue, which may refuse it, and its bytes against its tenant's. */
+    public static void admit(GateQueue queue, List<NewMessage> messages) {
+        LongSupplier bytes = () -> messages.stream().mapToLong(NewMessage::size).sum();
+        queue.rules().rate().admit(Traffic.SEND, Duration.ZERO);
+        queue.rules().rate().sent(bytes);
+        queue.rules().tenant().rate().sent(bytes);
     }
 
     /** Where JMS and AMQP senders are held back until there is room; a request of HTTP would block its client. */

@@ -6,6 +6,7 @@ import io.quorummq.core.artemis.part.Ids;
 import io.quorummq.core.artemis.security.CallerPermissions;
 import io.quorummq.core.artemis.send.Room;
 import io.quorummq.core.artemis.send.SendLimits;
+import io.quorummq.core.artemis.tenant.TenantEngine;
 import io.quorummq.core.message.MessageId;
 import io.quorummq.core.thread.Calls;
 import io.quorummq.core.topic.FilterType;
@@ -30,6 +31,7 @@ import org.apache.activemq.artemis.core.server.Queue;
 public final class ArtemisTopics implements TopicBroker {
     private final ActiveMQServer server;
     private final TopicCatalog catalog;
+    private final TenantEngine tenants;
     private final Subscriptions subscriptions;
     private final CallerPermissions permissions;
     private final Publisher publisher;
@@ -46,6 +48,7 @@ public final class ArtemisTopics implements TopicBroker {
             Calls control) {
         this.server = server;
         this.catalog = engine.catalog();
+        this.tenants = engine.tenants();
         this.subscriptions = engine.subscriptions();
         this.permissions = permissions;
         this.publisher = new Publisher(server, engine.subscribers(), new Room(server, limits), clock);
@@ -104,6 +107,7 @@ public final class ArtemisTopics implements TopicBroker {
     public CompletionStage<Subscription> subscribe(
             Topic topic, SubscriptionName name, String owner, Target target, SubscriptionFilter filter) {
         return control.call(() -> {
+            tenants.requireRoomForSubscription(TopicCatalog.addressOf(topic.name()));
             catalog.keep(topic);
             var now = now();
             var id = Ids.of("subsc-", server.getStorageManager().generateID());
@@ -156,6 +160,9 @@ public final class ArtemisTopics implements TopicBroker {
 
     @Override
     public CompletionStage<List<MessageId>> publish(Topic topic, List<PublishedMessage> messages) {
+        tenants.of(topic.name().tenant())
+                .rate()
+                .sent(() -> messages.stream().mapToLong(PublishedMessage::size).sum());
         return publisher.publish(topic.name(), messages);
     }
 

@@ -4,6 +4,7 @@ package io.quorummq.core.artemis.topic;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.Limits;
 import io.quorummq.core.artemis.part.Ids;
+import io.quorummq.core.artemis.tenant.TenantEngine;
 import io.quorummq.core.topic.FilterType;
 import io.quorummq.core.topic.Topic;
 import io.quorummq.core.topic.TopicName;
@@ -29,12 +30,19 @@ final class TopicCatalog {
 
     private final ActiveMQServer server;
     private final TopicRecords records;
+    private final TenantEngine tenants;
     private final InstantSource clock;
     private final BooleanSupplier areAllUpgraded;
     /** What is stored, by name. */
     private final Map<String, Topic> told = new ConcurrentHashMap<>();
 
-    TopicCatalog(ActiveMQServer server, TopicRecords records, InstantSource clock, BooleanSupplier areAllUpgraded) {
+    TopicCatalog(
+            ActiveMQServer server,
+            TopicRecords records,
+            InstantSource clock,
+            BooleanSupplier areAllUpgraded,
+            TenantEngine tenants) {
+        this.tenants = tenants;
         this.server = server;
         this.records = records;
         this.clock = clock;
@@ -44,21 +52,22 @@ final class TopicCatalog {
     /** Artemis has not looked for addresses yet that nobody uses. */
     void load() throws Exception {
         for (var topic : records.topics()) {
-            told.put(topic.name().value(), topic);
+            told.put(topic.name().address(), topic);
             keepAddress(topic.name());
         }
     }
 
     static SimpleString addressOf(TopicName topic) {
-        return SimpleString.of(topic.value());
+        return SimpleString.of(topic.address());
     }
 
     /** Ordered by name. */
     List<Topic> all() {
         return server.getPostOffice().getAddresses().stream()
-                .filter(address -> TopicName.isValid(address.toString()))
-                .flatMap(address -> exact(new TopicName(address.toString())).stream())
-                .sorted(Comparator.comparing(topic -> topic.name().value(), String.CASE_INSENSITIVE_ORDER))
+                .flatMap(address -> TopicName.at(address.toString()).stream())
+                .filter(name -> name.tenant().equals(tenants.owners().of(name.address())))
+                .flatMap(name -> exact(name).stream())
+                .sorted(Comparator.comparing(topic -> topic.name().address(), String.CASE_INSENSITIVE_ORDER))
                 .toList();
     }
 
@@ -78,7 +87,7 @@ final class TopicCatalog {
                 || !address.getRoutingTypes().contains(RoutingType.MULTICAST)) {
             return Optional.empty();
         }
-        var kept = told.get(name.value());
+        var kept = told.get(name.address());
         return Optional.of(kept == null ? untold(name, address) : kept);
     }
 
@@ -98,6 +107,7 @@ final class TopicCatalog {
             throw CmqError.TOPIC_EXISTS.exception();
         }
         requireAllToKnowTopics(name);
+        tenants.requireRoomForTopic(addressOf(name));
         var now = Instant.ofEpochMilli(clock.millis());
         var id = Ids.of("topic-", server.getStorageManager().generateID());
         return store(new Topic(name, id, owner, maxMessageBytes, filterType, trace, now, now));
@@ -124,7 +134,7 @@ final class TopicCatalog {
         requireAllToKnowTopics(topic.name());
         keepAddress(topic.name());
         records.store(topic);
-        told.put(topic.name().value(), topic);
+        told.put(topic.name().address(), topic);
         return topic;
     }
 
@@ -161,7 +171,7 @@ final class TopicCatalog {
         if (bindings.stream().anyMatch(binding -> !Subscribers.isQueue(binding))) {
             throw CmqError.TOPIC_HAS_SUBSCRIPTIONS.because("topicName", topic.name());
         }
-        told.remove(topic.name().value());
+        told.remove(topic.name().address());
         records.delete(topic);
         if (bindings.isEmpty()) {
             server.removeAddressInfo(address, null);

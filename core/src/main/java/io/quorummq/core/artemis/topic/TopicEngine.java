@@ -9,6 +9,7 @@ import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.send.Room;
 import io.quorummq.core.artemis.send.SendLimits;
+import io.quorummq.core.artemis.tenant.TenantEngine;
 import io.quorummq.core.artemis.trace.TracedTopics;
 import io.quorummq.core.topic.Subscription;
 import io.quorummq.core.topic.Topic;
@@ -36,6 +37,7 @@ public final class TopicEngine implements EnginePart, ActiveMQServerQueuePlugin,
 
     private final ActiveMQServer server;
     private final TopicCatalog catalog;
+    private final TenantEngine tenants;
     private final Subscriptions subscriptions;
     private final Subscribers subscribers;
     private final PublishRules rules;
@@ -43,11 +45,16 @@ public final class TopicEngine implements EnginePart, ActiveMQServerQueuePlugin,
 
     /** @param areAllUpgraded whether every node that may lead next serves what is stored here */
     public TopicEngine(
-            ActiveMQServer server, EngineContext context, SendLimits limits, BooleanSupplier areAllUpgraded) {
+            ActiveMQServer server,
+            EngineContext context,
+            SendLimits limits,
+            BooleanSupplier areAllUpgraded,
+            TenantEngine tenants) {
+        this.tenants = tenants;
         this.server = server;
         var clock = context.clock();
         var records = new TopicRecords(server::getStorageManager);
-        this.catalog = new TopicCatalog(server, records, clock, areAllUpgraded);
+        this.catalog = new TopicCatalog(server, records, clock, areAllUpgraded, tenants);
         this.subscriptions = new Subscriptions(server, records, clock);
         var lookup = new QueueLookup(server, context.queues());
         this.subscribers = new Subscribers(server, lookup, new Room(server, limits), clock);
@@ -57,6 +64,10 @@ public final class TopicEngine implements EnginePart, ActiveMQServerQueuePlugin,
     /** The topics as traces need them. */
     public TracedTopics traced() {
         return new TopicsOfTraces(catalog, subscriptions);
+    }
+
+    TenantEngine tenants() {
+        return tenants;
     }
 
     TopicCatalog catalog() {

@@ -49,7 +49,7 @@ final class TopicRecords {
 
     void store(Topic topic) throws Exception {
         var fields = new Fields()
-                .put("name", topic.name().value())
+                .put("name", topic.name().address())
                 .put("id", topic.id())
                 .put("owner", topic.owner())
                 .put("maxMessageBytes", Integer.toString(topic.maxMessageBytes()))
@@ -57,12 +57,12 @@ final class TopicRecords {
                 .put("trace", topic.trace() ? List.of("true") : List.of())
                 .put("created", topic.created())
                 .put("modified", topic.modified());
-        topics.store(topic.name().value(), fields.toString());
+        topics.store(topic.name().address(), fields.toString());
     }
 
     private static Topic topic(Fields fields) {
         return new Topic(
-                new TopicName(fields.get("name")),
+                TopicName.at(fields.get("name")).orElseThrow(),
                 fields.get("id"),
                 fields.get("owner"),
                 Integer.parseInt(fields.get("maxMessageBytes")),
@@ -73,12 +73,12 @@ final class TopicRecords {
     }
 
     void delete(Topic topic) throws Exception {
-        end(topics, topic.name().value());
+        end(topics, topic.name().address());
     }
 
     void store(Subscription subscription) throws Exception {
         var fields = new Fields()
-                .put("topic", subscription.topic().value())
+                .put("topic", subscription.topic().address())
                 .put("name", subscription.name().value())
                 .put("id", subscription.id())
                 .put("owner", subscription.owner())
@@ -101,12 +101,12 @@ final class TopicRecords {
 
     private static void put(Fields fields, Target target) {
         if (target instanceof Target.OfQueue ofQueue) {
-            fields.put("queue", ofQueue.queue().value());
+            fields.put("queue", ofQueue.queue().address());
         } else if (target instanceof Target.OfHttp http) {
             fields.put("uri", http.uri().toString())
                     .put("retries", http.retries().name())
                     .put("format", http.format().name());
-            http.deadLetterQueue().ifPresent(queue -> fields.put("deadLetterQueue", queue.value()));
+            http.deadLetterQueue().ifPresent(queue -> fields.put("deadLetterQueue", queue.address()));
             http.signatureKey().ifPresent(key -> fields.put("signatureKey", key));
             if (http.ordered()) {
                 fields.put("ordered", "true");
@@ -116,7 +116,7 @@ final class TopicRecords {
 
     private static Subscription subscription(Fields fields) {
         return new Subscription(
-                new TopicName(fields.get("topic")),
+                TopicName.at(fields.get("topic")).orElseThrow(),
                 new SubscriptionName(fields.get("name")),
                 fields.get("id"),
                 fields.get("owner"),
@@ -129,13 +129,13 @@ final class TopicRecords {
     private static Target target(Fields fields) {
         var queue = fields.find("queue");
         if (queue.isPresent()) {
-            return new Target.OfQueue(new QueueName(queue.get()));
+            return new Target.OfQueue(QueueName.at(queue.get()).orElseThrow());
         }
         return new Target.OfHttp(
                 URI.create(fields.get("uri")),
                 RetryPolicy.valueOf(fields.get("retries")),
                 ContentFormat.valueOf(fields.get("format")),
-                fields.find("deadLetterQueue").map(QueueName::new),
+                fields.find("deadLetterQueue").flatMap(QueueName::at),
                 fields.find("signatureKey"),
                 fields.find("ordered").isPresent());
     }

@@ -30,7 +30,8 @@ record TopicsOfTraces(TopicCatalog catalog, Subscriptions subscriptions) impleme
     public Map<String, String> queuesFor(SimpleString address, Message message) {
         var labels = Labels.of(message);
         var queues = new TreeMap<String, String>();
-        for (var subscription : subscriptions.of(new TopicName(address.toString()))) {
+        for (var subscription :
+                subscriptions.of(TopicName.at(address.toString()).orElseThrow())) {
             if (subscription.target() instanceof Target.OfQueue target
                     && subscription.filter().matches(labels.tags(), labels.routingKey())) {
                 queues.put(subscription.name().value(), target.queue().value());

@@ -1,0 +1,26 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.rest.action.tenant;
+
+import io.quorummq.core.queue.Queues;
+import io.quorummq.core.tenant.Tenant;
+import io.quorummq.rest.action.Action;
+import io.quorummq.rest.action.Caller;
+import io.quorummq.rest.action.Params;
+import io.quorummq.rest.action.Reply;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+
+/** Makes a tenant, with the limits that the caller gives. */
+public final class CreateTenant implements Action {
+    @Override
+    public CompletionStage<Reply> perform(Queues queues, Params params, Caller caller) {
+        return queues.tenants()
+                .create(new Tenant(TenantParams.name(params), Map.of()).with(TenantParams.limits(params)))
+                .thenApply(done -> Reply.done());
+    }
+
+    @Override
+    public boolean isAudited() {
+        return true;
+    }
+}

@@ -1,0 +1,22 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.rest.action.tenant;
+
+import io.quorummq.core.queue.Queues;
+import io.quorummq.rest.action.Action;
+import io.quorummq.rest.action.Caller;
+import io.quorummq.rest.action.Params;
+import io.quorummq.rest.action.Reply;
+import java.util.concurrent.CompletionStage;
+
+/** Deletes a tenant that has nothing any more. */
+public final class DeleteTenant implements Action {
+    @Override
+    public CompletionStage<Reply> perform(Queues queues, Params params, Caller caller) {
+        return queues.tenants().delete(TenantParams.name(params)).thenApply(done -> Reply.done());
+    }
+
+    @Override
+    public boolean isAudited() {
+        return true;
+    }
+}

@@ -1,0 +1,24 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.rest.action.tenant;
+
+import io.quorummq.core.queue.Queues;
+import io.quorummq.rest.action.Action;
+import io.quorummq.rest.action.Caller;
+import io.quorummq.rest.action.Params;
+import io.quorummq.rest.action.Reply;
+import java.util.concurrent.CompletionStage;
+
+/** Changes the limits that the caller gives; what the tenant has beyond them stays. */
+public final class SetTenantAttributes implements Action {
+    @Override
+    public CompletionStage<Reply> perform(Queues queues, Params params, Caller caller) {
+        return queues.tenants()
+                .limit(TenantParams.name(params), TenantParams.limits(params))
+                .thenApply(done -> Reply.done());
+    }
+
+    @Override
+    public boolean isAudited() {
+        return true;
+    }
+}

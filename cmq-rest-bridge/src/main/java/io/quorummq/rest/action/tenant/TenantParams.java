@@ -1,0 +1,31 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.rest.action.tenant;
+
+import io.quorummq.core.tenant.Quota;
+import io.quorummq.core.tenant.TenantName;
+import io.quorummq.rest.action.Params;
+import java.util.EnumMap;
+import java.util.Map;
+
+/** A tenant and its limits as parameters of a request. */
+final class TenantParams {
+    private TenantParams() {}
+
+    static TenantName name(Params params) {
+        return new TenantName(params.required("tenantName"));
+    }
+
+    /** Those that were given; {@code none} takes one away. */
+    static Map<Quota, Long> limits(Params params) {
+        var limits = new EnumMap<Quota, Long>(Quota.class);
+        for (var quota : Quota.values()) {
+            if (params.text(quota.parameter()).filter("none"::equalsIgnoreCase).isPresent()) {
+                limits.put(quota, (long) Quota.NONE);
+            } else {
+                params.within(quota.parameter(), quota == Quota.REQUESTS || quota == Quota.BYTES ? 1 : 0, Quota.NONE)
+                        .ifPresent(limit -> limits.put(quota, limit));
+            }
+        }
+        return limits;
+    }
+}

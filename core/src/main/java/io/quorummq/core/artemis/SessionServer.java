@@ -1,0 +1,148 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis;
+
+import io.quorummq.core.artemis.part.PrivateField;
+import io.quorummq.core.artemis.queue.EngineContext;
+import io.quorummq.core.artemis.security.CredentialSecurityManager;
+import io.quorummq.core.artemis.security.SessionSecurity;
+import io.quorummq.core.artemis.session.Admission;
+import io.quorummq.core.artemis.session.TenantSession;
+import java.lang.invoke.VarHandle;
+import java.util.Map;
+import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.activemq.artemis.api.core.RoutingType;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.config.Configuration;
+import org.apache.activemq.artemis.core.persistence.OperationContext;
+import org.apache.activemq.artemis.core.security.SecurityStore;
+import org.apache.activemq.artemis.core.server.ServerSession;
+import org.apache.activemq.artemis.core.server.impl.ActiveMQServerImpl;
+import org.apache.activemq.artemis.core.server.impl.ServerSessionImpl;
+import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
+import org.apache.activemq.artemis.spi.core.protocol.SessionCallback;
+import org.jspecify.annotations.Nullable;
+
+/** The side of the engine's server that lets clients in: their sessions are {@link TenantSession}s, where Artemis would make its own. */
+abstract class SessionServer extends ActiveMQServerImpl {
+    private static final VarHandle SESSIONS =
+            PrivateField.of(ActiveMQServerImpl.class, "sessions", ConcurrentMap.class);
+    private static final VarHandle SESSIONS_EVER =
+            PrivateField.of(ActiveMQServerImpl.class, "totalSessionCount", AtomicLong.class);
+
+    private final CredentialSecurityManager security;
+    private final Admission admission;
+
+    /** Whose session is being made: Artemis does not say so when the session asks for what it needs. */
+    private final ThreadLocal<@Nullable String> newcomer = new ThreadLocal<>();
+
+    SessionServer(Configuration configuration, CredentialSecurityManager security, EngineContext context) {
+        super(configuration, null, security);
+        this.security = security;
+        this.admission = new Admission(this, context, security);
+    }
+
+    /** What a session delivers through, in place of its protocol's own. */
+    abstract SessionCallback around(SessionCallback callback);
+
+    Admission admission() {
+        return admission;
+    }
+
+    @Nullable
+    String newcomer() {
+        return newcomer.get();
+    }
+
+    @Override
+    public String validateUser(
+            String username, String password, @Nullable RemotingConnection connection, String securityDomain)
+            throws Exception {
+        var user = super.validateUser(username, password, connection, securityDomain);
+        if (connection != null) {
+            admission.connect(username, connection);
+        }
+        return user;
+    }
+
+    /** Every session of a client passes here, whatever its protocol. */
+    @Override
+    protected ServerSessionImpl internalCreateSession(
+            String name,
+            String username,
+            String password,
+            String validatedUser,
+            int minLargeMessageSize,
+            RemotingConnection connection,
+            boolean autoCommitSends,
+            boolean autoCommitAcks,
+            boolean preAcknowledge,
+            boolean xa,
+            String defaultAddress,
+            @Nullable SessionCallback callback,
+            OperationContext operationContext,
+            boolean autoCreateQueues,
+            Map<SimpleString, RoutingType> prefixes,
+            String securityDomain,
+            boolean isLegacyProducer)
+            throws Exception {
+        var converting = callback == null ? null : around(callback);
+        callBrokerSessionPlugins(plugin -> plugin.beforeCreateSession(
+                name,
+                username,
+                minLargeMessageSize,
+                connection,
+                autoCommitSends,
+                autoCommitAcks,
+                preAcknowledge,
+                xa,
+                defaultAddress,
+                converting,
+                autoCreateQueues,
+                operationContext,
+                prefixes));
+        newcomer.set(username);
+        try {
+            return registered(new TenantSession(
+                    name,
+                    username,
+                    password,
+                    validatedUser,
+                    minLargeMessageSize,
+                    autoCommitSends,
+                    autoCommitAcks,
+                    preAcknowledge,
+                    xa,
+                    connection,
+                    this,
+                    defaultAddress,
+                    converting,
+                    operationContext,
+                    prefixes,
+                    securityDomain,
+                    isLegacyProducer,
+                    admission));
+        } finally {
+            newcomer.remove();
+        }
+    }
+
+    @SuppressWarnings("unchecked") // as Artemis declares it
+    private TenantSession registered(TenantSession session) throws Exception {
+        ((Map<String, ServerSession>) SESSIONS.get(this)).put(session.getName(), session);
+        ((AtomicLong) SESSIONS_EVER.get(this)).incrementAndGet();
+        session.getRemotingConnection().addFailureListener(session);
+        if (session.getRemotingConnection().isDestroyed()) {
+            session.close(true);
+        }
+        callBrokerSessionPlugins(plugin -> plugin.afterCreateSession(session));
+        return session;
+    }
+
+    /** Sessions get one of ours; elsewhere Artemis takes it for its own class. */
+    @Override
+    public SecurityStore getSecurityStore() {
+        var artemis = super.getSecurityStore();
+        return newcomer.get() == null ? artemis : new SessionSecurity(artemis, security);
+    }
+}

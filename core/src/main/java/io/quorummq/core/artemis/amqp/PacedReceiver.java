@@ -1,0 +1,77 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.amqp;
+
+import io.quorummq.core.artemis.tenant.SendRates;
+import io.quorummq.core.thread.Unattended;
+import java.util.function.Function;
+import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.api.core.RoutingType;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.protocol.amqp.proton.AMQPConnectionContext;
+import org.apache.activemq.artemis.protocol.amqp.proton.AMQPSessionContext;
+import org.apache.activemq.artemis.protocol.amqp.proton.ProtonServerReceiverContext;
+import org.apache.qpid.proton.engine.Receiver;
+import org.jspecify.annotations.Nullable;
+
+/** Takes the messages of one sender, who gets little credit at a time where a rate binds it, and none while it is ahead of that. */
+final class PacedReceiver extends ProtonServerReceiverContext {
+    private final Function<@Nullable SimpleString, SendRates> rates;
+    private long lastBytes = Long.MAX_VALUE;
+    private boolean isWaiting;
+
+    PacedReceiver(
+            AMQPConnectionContext connection,
+            AMQPSessionContext session,
+            Receiver receiver,
+            Function<@Nullable SimpleString, SendRates> rates) {
+        super(session.getSessionSPI(), connection, session, receiver);
+        this.rates = rates;
+    }
+
+    /** Called for each message; what is decided is noted for {@link LinkRouting#of}. */
+    @Override
+    protected @Nullable RoutingType deduceRoutingType(Message message) {
+        lastBytes = message.getWholeMessageSize();
+        var decided = super.deduceRoutingType(message);
+        if (decided != message.getRoutingType()) {
+            message.setUserContext(LinkRouting.class, decided);
+        }
+        return decided;
+    }
+
+    @Override
+    protected void doCreditTopUpRun() {
+        var binding = rates.apply(getAddressInUse());
+        if (!binding.bind()) {
+            super.doCreditTopUpRun();
+            return;
+        }
+        if (isWaiting || !isStarted()) {
+            return;
+        }
+        isWaiting = true;
+        var pause = binding.pause();
+        if (pause.isZero()) {
+            sessionSPI.flow(getAddressInUse(), () -> connection.runNow(() -> grant(binding)));
+        } else {
+            Unattended.after(
+                    protonSession.getServer().getScheduledPool(),
+                    pause,
+                    () -> connection.runLater(() -> {
+                        isWaiting = false;
+                        doCreditTopUpRun();
+                    }));
+        }
+    }
+
+    private void grant(SendRates binding) {
+        isWaiting = false;
+        var more = (int) Math.min(connection.getAmqpCredits(), binding.credit(lastBytes))
+                - receiver.getCredit()
+                - pendingSettles;
+        if (more > 0 && isStarted()) {
+            receiver.flow(more);
+            connection.flush();
+        }
+    }
+}

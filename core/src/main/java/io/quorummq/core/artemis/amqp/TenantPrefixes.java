@@ -1,0 +1,31 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.amqp;
+
+import io.quorummq.core.artemis.part.PrivateField;
+import io.quorummq.core.tenant.TenantName;
+import java.lang.invoke.VarHandle;
+import java.util.Map;
+import org.apache.activemq.artemis.protocol.amqp.broker.ActiveMQProtonRemotingConnection;
+import org.apache.activemq.artemis.protocol.amqp.proton.AMQPConnectionContext;
+import org.apache.qpid.proton.amqp.Symbol;
+import org.apache.qpid.proton.engine.impl.ConnectionImpl;
+
+/** Puts a tenant before the client id of an AMQP connection, and has Qpid JMS put it before the names of queues and topics. */
+public final class TenantPrefixes {
+    private static final VarHandle CONTAINER = PrivateField.of(ConnectionImpl.class, "_remoteContainer", String.class);
+    private static final VarHandle PROPERTIES =
+            PrivateField.of(AMQPConnectionContext.class, "connectionProperties", Map.class);
+
+    private TenantPrefixes() {}
+
+    /** Between the login and the answer to the client's open frame. */
+    @SuppressWarnings("unchecked") // as Artemis declares it
+    public static void give(ActiveMQProtonRemotingConnection amqp, TenantName tenant) {
+        var context = amqp.getAmqpConnection();
+        var connection = (ConnectionImpl) context.getHandler().getConnection();
+        CONTAINER.set(connection, tenant.addressOf(connection.getRemoteContainer()));
+        var properties = (Map<Symbol, Object>) PROPERTIES.get(context);
+        properties.put(Symbol.valueOf("queue-prefix"), tenant.addressOf(""));
+        properties.put(Symbol.valueOf("topic-prefix"), tenant.addressOf(""));
+    }
+}

@@ -1,0 +1,125 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.session;
+
+import io.quorummq.core.CmqException;
+import io.quorummq.core.artemis.amqp.TenantPrefixes;
+import io.quorummq.core.artemis.message.MessageMapper;
+import io.quorummq.core.artemis.queue.EngineContext;
+import io.quorummq.core.artemis.queue.GateQueue;
+import io.quorummq.core.artemis.security.CredentialSecurityManager;
+import io.quorummq.core.artemis.tenant.SendRates;
+import io.quorummq.core.artemis.tenant.TenantEngine;
+import io.quorummq.core.artemis.tenant.TenantUsage;
+import io.quorummq.core.tenant.Quota;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.activemq.artemis.api.core.ActiveMQException;
+import org.apache.activemq.artemis.api.core.ActiveMQSecurityException;
+import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.postoffice.impl.LocalQueueBinding;
+import org.apache.activemq.artemis.core.remoting.CloseListener;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.protocol.amqp.broker.ActiveMQProtonRemotingConnection;
+import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
+import org.jspecify.annotations.Nullable;
+
+/** Lets the connections and the messages of JMS and AMQP clients in as far as their tenants and queues have room. */
+public final class Admission {
+    private static final SimpleString CLASSIC_DELAY = SimpleString.of("AMQ_SCHEDULED_DELAY");
+
+    private final ActiveMQServer server;
+    private final EngineContext context;
+    private final CredentialSecurityManager security;
+    private final Set<Object> counted = ConcurrentHashMap.newKeySet();
+
+    public Admission(ActiveMQServer server, EngineContext context, CredentialSecurityManager security) {
+        this.server = server;
+        this.context = context;
+        this.security = security;
+    }
+
+    TenantEngine tenants() {
+        return context.part(TenantEngine.class);
+    }
+
+    CredentialSecurityManager security() {
+        return security;
+    }
+
+    /** After each login; a connection counts for the tenant of its first. */
+    public void connect(@Nullable String user, RemotingConnection connection) throws ActiveMQException {
+        if (user == null || counted.contains(connection.getID())) {
+            return;
+        }
+        var tenant = security.tenantOf(user);
+        try {
+            var usage = tenants().of(tenant);
+            usage.connect(connection.getID());
+            counted.add(connection.getID());
+            CloseListener end = () -> {
+                counted.remove(connection.getID());
+                usage.disconnect(connection.getID());
+            };
+            connection.addCloseListener(end);
+            if (connection.isDestroyed()) {
+                end.connectionClosed();
+            }
+        } catch (CmqException refused) {
+            throw new ActiveMQSecurityException(refused.message());
+        }
+        if (!tenant.isDefault() && connection instanceof ActiveMQProtonRemotingConnection amqp) {
+            TenantPrefixes.give(amqp, tenant);
+        }
+    }
+
+    /** @param address null where each message names its own */
+    public SendRates ratesOf(RemotingConnection connection, @Nullable SimpleString address) {
+        if (address != null) {
+            return ratesAt(address);
+        }
+        var rate = tenants()
+                .of(security.tenantOf(
+                        CredentialSecurityManager.userOf(connection).orElse(null)))
+                .rate();
+        return rate.binds() ? new SendRates(List.of(rate)) : SendRates.NONE;
+    }
+
+    SendRates ratesAt(SimpleString address) {
+        return ratesAt(address, queueAt(address));
+    }
+
+    private SendRates ratesAt(SimpleString address, @Nullable GateQueue queue) {
+        var ofTenant = usageAt(address, queue).rate();
+        if (queue != null && queue.rules().rate().binds()) {
+            return new SendRates(List.of(queue.rules().rate(), ofTenant));
+        }
+        return ofTenant.binds() ? new SendRates(List.of(ofTenant)) : SendRates.NONE;
+    }
+
+    @Nullable
+    GateQueue queueAt(SimpleString address) {
+        return server.getPostOffice().getBinding(address) instanceof LocalQueueBinding bound
+                        && bound.getQueue() instanceof GateQueue queue
+                ? queue
+                : null;
+    }
+
+    private TenantUsage usageAt(SimpleString address, @Nullable GateQueue queue) {
+        return queue == null ? tenants().at(address) : queue.rules().tenant();
+    }
+
+    /** Counts a message, or refuses it. */
+    void admit(SimpleString address, @Nullable GateQueue queue, Message message) {
+        var usage = usageAt(address, queue);
+        if (usage.tenant().limit(Quota.DELAYED) != Quota.NONE
+                && (MessageMapper.dueMillis(message) > context.now() || message.containsProperty(CLASSIC_DELAY))) {
+            usage.requireRoomForDelayed(1);
+        }
+        var rates = ratesAt(address, queue);
+        if (rates.bind()) {
+            rates.admit(message);
+        }
+    }
+}

@@ -1,0 +1,183 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.tenant;
+
+import io.quorummq.core.CmqError;
+import io.quorummq.core.credential.Credentials;
+import io.quorummq.core.tenant.Quota;
+import io.quorummq.core.tenant.Tenant;
+import io.quorummq.core.tenant.TenantName;
+import io.quorummq.core.tenant.Tenants;
+import io.quorummq.core.tenant.Traffic;
+import io.quorummq.core.thread.Calls;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.apache.activemq.artemis.core.postoffice.Binding;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+
+/**
+ * Makes, limits, counts and deletes the tenants of an engine.
+ *
+ * @param operators whether the credential of an id manages the whole broker
+ * @param control where queues are made and deleted, one after the other
+ */
+public record ArtemisTenants(
+        ActiveMQServer server,
+        TenantEngine engine,
+        Credentials credentials,
+        Predicate<String> operators,
+        BooleanSupplier areAllUpgraded,
+        Calls control)
+        implements Tenants {
+    private static final int TENANTS_MAX = 1000;
+
+    /** The broker and its clients begin names of their own with these. */
+    private static final List<String> RESERVED = List.of(
+            "quorummq", "activemq", "jms", "dlq", "exp", "expiryqueue", "virtualtopic", "consumer", "nondurable");
+
+    @Override
+    public TenantName actingFor(String account, Optional<TenantName> asked) {
+        var own = credentials
+                .find(account)
+                .orElseThrow(() -> CmqError.SECRET_ID_UNKNOWN.because("SecretId", account))
+                .tenant();
+        var acting = asked.orElse(own);
+        if (!acting.equals(own) && !isOperator(account)) {
+            throw CmqError.NO_PERMISSION.because("tenant", acting, own.value());
+        }
+        return engine.of(acting).name();
+    }
+
+    @Override
+    public boolean isOperator(String account) {
+        return operators.test(account);
+    }
+
+    @Override
+    public void admit(TenantName tenant, Traffic traffic) {
+        engine.of(tenant).rate().admit(traffic, Duration.ZERO);
+    }
+
+    @Override
+    public boolean exists(TenantName name) {
+        return engine.usages().containsKey(name);
+    }
+
+    @Override
+    public List<Figures> figures(Predicate<TenantName> wanted) {
+        var holdings = Holdings.in(server, engine.owners()::of);
+        return engine.usages().values().stream()
+                .filter(usage -> wanted.test(usage.name()))
+                .sorted(Comparator.comparing(usage -> usage.name().value()))
+                .map(usage -> figuresOf(usage, holdings.apply(usage.name())))
+                .toList();
+    }
+
+    private static Figures figuresOf(TenantUsage usage, Holdings holdings) {
+        var used = new EnumMap<Quota, Long>(Quota.class);
+        used.put(Quota.QUEUES, holdings.queues());
+        used.put(Quota.TOPICS, holdings.topics());
+        used.put(Quota.SUBSCRIPTIONS, holdings.subscriptions());
+        used.put(Quota.CONNECTIONS, usage.connections());
+        used.put(Quota.LEASED, usage.hidden().leased());
+        used.put(Quota.DELAYED, usage.delayed());
+        return new Figures(
+                usage.tenant(), used, holdings.messages(), usage.rate().refused());
+    }
+
+    @Override
+    public CompletionStage<Void> create(Tenant tenant) {
+        return control.call(() -> {
+            requireUpgrade(tenant.name());
+            var queues = new DeadLetterQueues(server, tenant.name());
+            // Artemis makes queues under this lock: none comes up between the look and the change of owner
+            synchronized (server.getPostOffice()) {
+                requireFree(tenant.name());
+                engine.store(tenant);
+                queues.serve(queues.match());
+            }
+            queues.create();
+            return null;
+        });
+    }
+
+    private void requireFree(TenantName name) {
+        var wildcards = server.getConfiguration().getWildcardConfiguration();
+        require(!exists(name), name, "another name, since this tenant exists");
+        require(!RESERVED.contains(name.value()), name, "none of " + RESERVED);
+        require(engine.usages().size() <= TENANTS_MAX, name, "at most " + TENANTS_MAX + " tenants");
+        require(
+                wildcards.getDelimiter() == '.',
+                name,
+                "tenants where the delimiter of <wildcard-addresses> is the dot");
+        require(server.getConfiguration().isSecurityEnabled(), name, "tenants where <security-enabled> is true");
+        Stream.concat(
+                        server.getPostOffice().getAddresses().stream(),
+                        server.getPostOffice().getAllBindings().map(Binding::getUniqueName))
+                .forEach(taken -> require(
+                        !TenantName.namedBy(taken.toString()).equals(name),
+                        name,
+                        "another name, since there is " + taken));
+        if (!engine.owners().areSeveral()) {
+            server.getPostOffice()
+                    .getAllBindings()
+                    .forEach(binding -> require(
+                            !Owners.spansAll(binding.getAddress().toString(), wildcards),
+                            name,
+                            "a first tenant once nobody subscribes to " + binding.getAddress()
+                                    + ", who would get its messages"));
+        }
+    }
+
+    @Override
+    public CompletionStage<Void> limit(TenantName name, Map<Quota, Long> changes) {
+        return control.call(() -> {
+            requireUpgrade(name);
+            engine.store(engine.of(name).tenant().with(changes));
+            return null;
+        });
+    }
+
+    @Override
+    public CompletionStage<Void> delete(TenantName name) {
+        return control.call(() -> {
+            require(!engine.of(name).name().isDefault(), name, "any other");
+            credentials
+                    .anyOf(name)
+                    .ifPresent(credential ->
+                            require(false, name, "one without credentials; it has " + credential.secretId()));
+            var left = engine.holdingsOf(name);
+            require(
+                    left.queues() + left.topics() + left.messages() == 0,
+                    name,
+                    "an empty one; it has " + left.queues() + " queues, " + left.topics() + " topics and "
+                            + left.messages() + " messages");
+            server.getAddressSettingsRepository().removeMatch(left.deadLetters().match());
+            for (var address : left.addresses()) {
+                server.removeAddressInfo(address.getName(), null, true);
+            }
+            engine.remove(name);
+            return null;
+        });
+    }
+
+    private void requireUpgrade(TenantName name) {
+        require(
+                areAllUpgraded.getAsBoolean(),
+                name,
+                "tenants once every node knows them; 'quorummq cluster status' names those that are older");
+    }
+
+    private static void require(boolean holds, TenantName name, String allowed) {
+        if (!holds) {
+            throw CmqError.PARAMETERS_ERROR.because("tenant", name, allowed);
+        }
+    }
+}

@@ -1,0 +1,171 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.tenant;
+
+import io.quorummq.core.CmqError;
+import io.quorummq.core.artemis.part.EnginePart;
+import io.quorummq.core.tenant.Quota;
+import io.quorummq.core.tenant.Tenant;
+import io.quorummq.core.tenant.TenantName;
+import io.quorummq.core.visibility.HiddenTotals;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.activemq.artemis.api.core.QueueConfiguration;
+import org.apache.activemq.artemis.api.core.RoutingType;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.impl.AddressInfo;
+import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerAddressPlugin;
+
+/** Knows the tenants while this node leads, and refuses what one has no room for. */
+public final class TenantEngine implements EnginePart, ActiveMQServerAddressPlugin {
+    private final ActiveMQServer server;
+    private final Owners owners;
+    private final HiddenTotals hidden;
+    private final TenantRecords records;
+    private final Map<TenantName, TenantUsage> usages = new ConcurrentHashMap<>();
+    private volatile boolean isRead;
+
+    public TenantEngine(ActiveMQServer server, Owners owners, HiddenTotals hidden) {
+        this.server = server;
+        this.owners = owners;
+        this.hidden = hidden;
+        this.records = new TenantRecords(server::getStorageManager);
+        put(new Tenant(TenantName.DEFAULT, Map.of()));
+    }
+
+    /** Before the first queue is made, which asks whose it is. */
+    private void read() {
+        if (!isRead) {
+            isRead = true;
+            records.all().forEach(this::put);
+        }
+    }
+
+    private void put(Tenant tenant) {
+        usages.computeIfAbsent(tenant.name(), name -> new TenantUsage(tenant, hidden))
+                .change(tenant);
+        owners.add(tenant.name());
+    }
+
+    @Override
+    public void load() {
+        read();
+        deadLetterQueues().forEach(queues -> queues.serve(queues.match()));
+    }
+
+    /** The last leader may have ended between a tenant and its queues. */
+    @Override
+    public void start() {
+        try {
+            for (var queues : deadLetterQueues()) {
+                queues.create();
+            }
+        } catch (Exception e) {
+            throw new IllegalStateException("the dead-letter queues of tenants cannot be made", e);
+        }
+    }
+
+    private List<DeadLetterQueues> deadLetterQueues() {
+        return usages.keySet().stream()
+                .filter(name -> !name.isDefault())
+                .map(name -> new DeadLetterQueues(server, name))
+                .toList();
+    }
+
+    public Owners owners() {
+        return owners;
+    }
+
+    Map<TenantName, TenantUsage> usages() {
+        return usages;
+    }
+
+    /** Refuses with 4000/10110 a tenant that does not exist. */
+    public TenantUsage of(TenantName name) {
+        var usage = usages.get(name);
+        if (usage == null) {
+            throw CmqError.PARAMETERS_ERROR.because("tenant", name, "one that 'quorummq tenant list' shows");
+        }
+        return usage;
+    }
+
+    /** Of the tenant that has this address. */
+    public TenantUsage at(SimpleString address) {
+        read();
+        return of(owners.of(address.toString()));
+    }
+
+    void store(Tenant tenant) throws Exception {
+        records.store(tenant);
+        put(tenant);
+    }
+
+    void remove(TenantName name) throws Exception {
+        records.delete(name);
+        owners.remove(name);
+        usages.remove(name);
+    }
+
+    /** Refuses a new queue or subscription that is one too many, or whose topic is. */
+    public void requireRoom(QueueConfiguration queue) {
+        var usage = at(queue.getAddress());
+        if (usage.tenant().limits().isEmpty() || server.locateQueue(queue.getName()) != null) {
+            return;
+        }
+        var routing = Objects.requireNonNullElseGet(
+                queue.getRoutingType(),
+                () -> server.getAddressSettingsRepository()
+                        .getMatch(queue.getAddress().toString())
+                        .getDefaultQueueRoutingType());
+        if (routing == RoutingType.MULTICAST) {
+            requireRoomForTopic(queue.getAddress());
+            requireRoomForSubscription(queue.getAddress());
+        } else {
+            usage.require(Quota.QUEUES, () -> holdingsOf(usage.name()).queues() + 1);
+        }
+    }
+
+    public void requireRoomForTopic(SimpleString address) {
+        var known = server.getAddressInfo(address);
+        if (known == null || !known.getRoutingTypes().contains(RoutingType.MULTICAST)) {
+            var usage = at(address);
+            usage.require(Quota.TOPICS, () -> holdingsOf(usage.name()).topics() + 1);
+        }
+    }
+
+    public void requireRoomForSubscription(SimpleString topic) {
+        var usage = at(topic);
+        usage.require(Quota.SUBSCRIPTIONS, () -> holdingsOf(usage.name()).subscriptions() + 1);
+    }
+
+    Holdings holdingsOf(TenantName name) {
+        return Holdings.in(server, owners::of).apply(name);
+    }
+
+    /** Gives a tenant an address of a random name that does not exist yet, until it is removed; answers whether it did. */
+    public boolean claim(SimpleString address, TenantName tenant) {
+        var name = address.toString();
+        var isClaimed = !tenant.isDefault()
+                && Owners.isRandom(name)
+                && server.getAddressInfo(address) == null
+                && owners.claim(name, tenant);
+        if (isClaimed) {
+            new DeadLetterQueues(server, tenant).serve(name);
+        }
+        return isClaimed;
+    }
+
+    /** Ends a claim, unless the address is there. */
+    public void release(SimpleString address) {
+        if (server.getAddressInfo(address) == null && owners.release(address.toString())) {
+            server.getAddressSettingsRepository().removeMatch(address.toString());
+        }
+    }
+
+    @Override
+    public void afterRemoveAddress(SimpleString address, AddressInfo removed) {
+        release(address);
+    }
+}

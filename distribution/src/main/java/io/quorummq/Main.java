@@ -24,6 +24,7 @@ import io.quorummq.cli.RestoreCommand;
 import io.quorummq.cli.RunCommand;
 import io.quorummq.cli.SendCommand;
 import io.quorummq.cli.SubscriptionCommand;
+import io.quorummq.cli.TenantCommand;
 import io.quorummq.cli.TopicCommand;
 import io.quorummq.cli.TraceCommand;
 import io.quorummq.cluster.PeerConnector;
@@ -75,6 +76,7 @@ public final class Main {
         all.put("send", () -> new SendCommand(cmq(), System.in));
         all.put("receive", () -> new ReceiveCommand(cmq()));
         all.put("topic", () -> new TopicCommand(cmq()));
+        all.put("tenant", () -> new TenantCommand(cmq()));
         all.put("subscription", () -> new SubscriptionCommand(cmq()));
         all.put("publish", () -> new PublishCommand(cmq(), System.in));
         all.put("trace", () -> new TraceCommand(cmq()));

@@ -7,9 +7,12 @@ import io.quorummq.cmqclient.CmqTransportException;
 import io.quorummq.cmqclient.LoginOptions;
 import io.quorummq.config.Home;
 import io.quorummq.core.CmqError;
+import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.CredentialException;
 import io.quorummq.core.file.FileFailure;
+import io.quorummq.core.tenant.TenantName;
 import io.quorummq.core.thread.FutureFailure;
+import io.quorummq.definitions.Users;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.ConnectException;
@@ -48,6 +51,13 @@ public final class CmqCommands {
             description = "CMQ endpoint of the node (default: that of the home's running node, else " + DEFAULT_ENDPOINT
                     + ")")
     private @Nullable URI endpoint;
+
+    @Option(
+            names = "--tenant",
+            scope = ScopeType.INHERIT,
+            paramLabel = "TENANT",
+            description = "for operators: work on what this tenant has (default: the credential's own)")
+    private @Nullable String tenant;
 
     @Mixin
     private LoginOptions login;
@@ -110,12 +120,26 @@ public final class CmqCommands {
         return new TimeLeft(Duration.between(clock.instant(), time));
     }
 
+    /** The tenant that the command line names, else that of its credential. */
+    String tenantAmong(Users users) {
+        if (tenant != null) {
+            return tenant;
+        }
+        var id = login.required().secretId();
+        return users.list().stream()
+                .filter(user -> user.secretId().equals(id))
+                .map(Credential::tenant)
+                .findAny()
+                .orElse(TenantName.DEFAULT)
+                .value();
+    }
+
     private CmqClient client(CommandSpec command) {
         try {
             var given = endpoint != null
                     ? endpoint
                     : login.endpoint().map(ClientAddress::of).map(URI::create).orElse(URI.create(DEFAULT_ENDPOINT));
-            return CmqClient.blocking(given, login.required(), clock, random);
+            return CmqClient.blocking(given, login.required(), clock, random).actingFor(tenant);
         } catch (CredentialException | IllegalArgumentException e) {
             throw new ParameterException(command.commandLine(), e.getMessage(), e);
         }

@@ -72,12 +72,19 @@ public final class CredentialCommand implements Runnable {
                                             + Credential.ADMINISTRATOR + " may do everything")
                     @Nullable
                     List<String> roles,
+            @Option(
+                            names = "--tenant",
+                            paramLabel = "TENANT",
+                            defaultValue = "default",
+                            description = "the tenant that it belongs to for good")
+                    String tenant,
             @Option(names = "--json", description = "print as JSON") boolean isJson)
             throws IOException {
         var generated = FirstCredential.generated(random);
         var added = new Credential(
-                Optional.ofNullable(secretId).orElse(generated.secretId()),
-                Optional.ofNullable(secretKey).orElse(generated.secretKey()));
+                        Optional.ofNullable(secretId).orElse(generated.secretId()),
+                        Optional.ofNullable(secretKey).orElse(generated.secretKey()))
+                .in(tenant);
         added = roles == null ? added : added.withRoles(named(roles));
         CredentialKeeper.of(home.home(), connector).add(added);
         if (isJson) {
@@ -114,6 +121,9 @@ public final class CredentialCommand implements Runnable {
             var roles = credential.roles();
             if (roles != null) {
                 line.append(" roles=").append(String.join(",", roles));
+            }
+            if (!credential.tenant().isDefault()) {
+                line.append(" tenant=").append(credential.tenant());
             }
             if (credential.olderKey() != null) {
                 line.append(" older-key=").append(isWithKeys ? credential.olderKey() : "valid");
@@ -198,6 +208,9 @@ public final class CredentialCommand implements Runnable {
         var roles = credential.roles();
         members.put("roles", roles == null ? null : List.copyOf(roles));
         members.put("canSign", credential.canSign());
+        if (!credential.tenant().isDefault()) {
+            members.put("tenant", credential.tenant().value());
+        }
         return members;
     }
 

@@ -44,6 +44,9 @@ interface CredentialKeeper extends Users {
 
         @Override
         public void add(Credential added) {
+            if (!added.tenant().isDefault()) {
+                throw CredentialException.noTenant(added.tenant());
+            }
             var hasPermissions =
                     BrokerConfiguration.read(home.brokerXml(), home.directory()).hasPermissions();
             if (added.roles() != null && !hasPermissions) {
@@ -80,15 +83,7 @@ interface CredentialKeeper extends Users {
 
         @Override
         public void add(Credential added) {
-            var roles = added.roles();
-            var request = roles == null
-                    ? ClusterRequest.of(ClusterRequest.CREDENTIAL_ADD)
-                    : ClusterRequest.of(ClusterRequest.CREDENTIAL_ADD_WITH_ROLES)
-                            .with(ClusterRequest.ROLES, String.join(",", roles));
-            call(
-                    request.with(ClusterRequest.SECRET_ID, added.secretId())
-                            .with(ClusterRequest.SECRET_KEY, added.secretKey()),
-                    answer -> true);
+            call(ClusterRequest.adding(added), answer -> true);
         }
 
         @Override

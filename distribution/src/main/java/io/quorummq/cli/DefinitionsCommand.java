@@ -15,6 +15,8 @@ import io.quorummq.core.thread.FutureFailure;
 import io.quorummq.definitions.DefinitionsFile;
 import io.quorummq.definitions.Export;
 import io.quorummq.definitions.Import;
+import io.quorummq.definitions.TenantUsers;
+import io.quorummq.definitions.Users;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -84,10 +86,8 @@ public final class DefinitionsCommand implements Runnable {
         }
         var home = isWithoutUsers ? null : homeOfUsers();
         return commands.run(spec, (client, out) -> {
-            var definitions = Export.of(
-                    client,
-                    home == null ? List.of() : new CredentialKeeper.OfCluster(home, connector).list(),
-                    hasSecrets);
+            var definitions =
+                    Export.of(client, home == null ? List.of() : usersOf(home).list(), hasSecrets);
             var text = DefinitionsFile.text(definitions);
             if (isPiped) {
                 out.print(text);
@@ -122,7 +122,7 @@ public final class DefinitionsCommand implements Runnable {
             var plan = Import.of(client, wanted, yes);
             if (home != null) {
                 plan.addUsers(
-                        new CredentialKeeper.OfCluster(home, connector),
+                        usersOf(home),
                         () -> BrokerConfiguration.read(home.brokerXml(), home.directory())
                                 .hasPermissions(),
                         random);
@@ -181,5 +181,10 @@ public final class DefinitionsCommand implements Runnable {
                         () -> new ParameterException(
                                 spec.commandLine(),
                                 "users are reached through the home of a node: give --home instead of --endpoint, or --no-users"));
+    }
+
+    private Users usersOf(Home home) {
+        var all = new CredentialKeeper.OfCluster(home, connector);
+        return new TenantUsers(all, commands.tenantAmong(all));
     }
 }

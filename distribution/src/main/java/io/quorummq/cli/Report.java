@@ -49,6 +49,18 @@ record Report(Listing listing, @Nullable Listing names, List<Column> columns) {
                     age("OLDEST", "oldestMillis"),
                     rate("IN/S", "publishedPerSecond"),
                     rate("OUT/S", "acknowledgedPerSecond")));
+    static final Report TENANTS = new Report(
+            Listing.TENANTS,
+            null,
+            List.of(
+                    text("TENANT", "tenantName"),
+                    count("QUEUES", "queues"),
+                    count("TOPICS", "topics"),
+                    count("SUBSCRIPTIONS", "subscriptions"),
+                    count("CONNECTIONS", "connections"),
+                    count("MESSAGES", "messages"),
+                    count("THROTTLED", "throttledTotal")));
+
     static final Report CONSUMERS = new Report(
             Listing.CONSUMERS,
             null,

@@ -45,6 +45,7 @@ final class ActionTable {
             action("visibilityTimeout", Effect.NONE, "queue set QUEUE visibilityTimeout=5"),
             action("maxMsgSize", Effect.NONE, "queue set QUEUE maxMsgSize=1024"),
             action("msgRetentionSeconds", Effect.NONE, "queue set QUEUE msgRetentionSeconds=1296000"),
+            action("rates", Effect.NONE, "queue set QUEUE maxQps=100000", "queue set QUEUE maxBps=100000000"),
             action("rewindSeconds", Effect.NONE, "queue set QUEUE rewindSeconds=60"),
             action(
                     "trace",
@@ -174,6 +175,15 @@ final class ActionTable {
             done("credential add AKIDother"),
             done("credential set AKIDother --new-key"),
             done("credential list"),
+            done("tenant create acme maxQueues=1"),
+            done("tenant set acme maxQps=5"),
+            done("tenant list"),
+            done("tenant show acme"),
+            done("DescribeTenants limit=10"),
+            refused("CreateTenant tenantName=acme"),
+            done("SetTenantAttributes tenantName=acme maxQps=none"),
+            done("tenant delete acme"),
+            refused("DeleteTenant tenantName=acme"),
             done("credential remove AKIDother"),
             done("backup DIRECTORY"));
 

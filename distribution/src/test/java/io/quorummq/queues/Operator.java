@@ -15,6 +15,7 @@ import io.quorummq.cli.QuorumMq;
 import io.quorummq.cli.ReceiveCommand;
 import io.quorummq.cli.SendCommand;
 import io.quorummq.cli.SubscriptionCommand;
+import io.quorummq.cli.TenantCommand;
 import io.quorummq.cli.TopicCommand;
 import io.quorummq.cli.TraceCommand;
 import io.quorummq.cluster.PeerConnector;
@@ -57,6 +58,7 @@ final class Operator {
                         new ReceiveCommand(commands()),
                         new TopicCommand(commands()),
                         new TraceCommand(commands()),
+                        new TenantCommand(commands()),
                         new ConnectionsCommand(commands()),
                         new DefinitionsCommand(commands(), new PeerConnector(), InputStream.nullInputStream(), random),
                         new SubscriptionCommand(commands()),
@@ -96,7 +98,7 @@ final class Operator {
     }
 
     /** What is told on stderr; empty when it is done. */
-    private String type(List<String> words) {
+    String type(List<String> words) {
         err.getBuffer().setLength(0);
         var code = line.execute(Stream.concat(
                         words.stream(),

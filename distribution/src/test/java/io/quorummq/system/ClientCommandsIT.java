@@ -16,6 +16,7 @@ final class ClientCommandsIT {
         queue create q
         queue set q trace=1 msgRetentionSeconds=600 rewindSeconds=60
         topic create t
+        tenant list
         subscription create t s q
         publish t one
         send q two

@@ -35,6 +35,7 @@ public final class Metrics implements AutoCloseable {
     private final MultiGauge others;
     private final QueueMeters queues = new QueueMeters(registry);
     private final TimeMeters times = new TimeMeters(registry);
+    private final TenantMeters tenants = new TenantMeters(registry);
     private @Nullable JvmGcMetrics collections;
 
     /** @param active the broker whose queues are counted, while there is one */
@@ -64,6 +65,7 @@ public final class Metrics implements AutoCloseable {
         var broker = active.get();
         countQueues(broker);
         times.refresh(broker);
+        tenants.refresh(broker);
         refreshes.forEach(Runnable::run);
         return registry.scrape();
     }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cluster;
 
+import io.quorummq.core.credential.Credential;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -34,6 +35,10 @@ public record ClusterRequest(String command, Map<String, String> arguments) {
     public static final String CREDENTIAL_ADD = "credential-add";
     /** The same with {@value #ROLES}; a name of its own, since nodes of the first release would add it without, to do everything. */
     public static final String CREDENTIAL_ADD_WITH_ROLES = "credential-add-with-roles";
+
+    /** A command of its own: a leader that knows no tenants would pass over the argument, and make a credential for everything. */
+    public static final String CREDENTIAL_ADD_TO_TENANT = "credential-add-to-tenant";
+
     /**
      * Argument {@value #SECRET_ID}, and what is to change: {@value #ROLES}, {@value #DROP_OLDER_KEY}, then {@value #SECRET_KEY}, beside which
      * the one before stays valid. Answered by an empty object.
@@ -52,6 +57,7 @@ public record ClusterRequest(String command, Map<String, String> arguments) {
     public static final String ADDRESS = "address";
     public static final String DIRECTORY = "directory";
     public static final String SECRET_ID = "secretId";
+    public static final String TENANT = "tenant";
     public static final String SECRET_KEY = "secretKey";
     /** Names with commas between them. */
     public static final String ROLES = "roles";
@@ -74,6 +80,17 @@ public record ClusterRequest(String command, Map<String, String> arguments) {
     /** A request without arguments. */
     public static ClusterRequest of(String command) {
         return new ClusterRequest(command, Map.of());
+    }
+
+    /** The request that adds this credential, in the oldest form that says all of it. */
+    public static ClusterRequest adding(Credential added) {
+        var roles = added.roles();
+        var request = added.tenant().isDefault()
+                ? of(roles == null ? CREDENTIAL_ADD : CREDENTIAL_ADD_WITH_ROLES)
+                : of(CREDENTIAL_ADD_TO_TENANT).with(TENANT, added.tenant().value());
+        return (roles == null ? request : request.with(ROLES, String.join(",", roles)))
+                .with(SECRET_ID, added.secretId())
+                .with(SECRET_KEY, added.secretKey());
     }
 
     /** The same with an argument more. */

@@ -2,9 +2,11 @@
 package io.quorummq.cluster;
 
 import io.quorummq.core.credential.Credential;
+import io.quorummq.core.tenant.TenantName;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -30,10 +32,11 @@ public record CredentialListing(List<Credential> credentials) {
     private static Credential credential(Json one) {
         var roles = one.textsOrNull("roles");
         return new Credential(
-                one.text("secretId"),
-                one.text("secretKey"),
-                one.textOrNull("olderKey"),
-                roles == null ? null : Set.copyOf(roles));
+                        one.text("secretId"),
+                        one.text("secretKey"),
+                        one.textOrNull("olderKey"),
+                        roles == null ? null : Set.copyOf(roles))
+                .in(Objects.requireNonNullElse(one.textOrNull("tenant"), TenantName.DEFAULT.value()));
     }
 
     public byte[] bytes() {
@@ -49,6 +52,7 @@ public record CredentialListing(List<Credential> credentials) {
         members.put("olderKey", credential.olderKey());
         var roles = credential.roles();
         members.put("roles", roles == null ? null : List.copyOf(roles));
+        members.put("tenant", credential.tenant().value());
         return members;
     }
 }

@@ -8,6 +8,7 @@ import io.quorummq.core.credential.CredentialException;
 import io.quorummq.core.credential.Credentials;
 import io.quorummq.core.credential.HashedKey;
 import io.quorummq.core.file.DurableFile;
+import io.quorummq.core.tenant.TenantName;
 import io.quorummq.replication.store.FileId;
 import java.util.List;
 import java.util.Optional;
@@ -49,6 +50,13 @@ final class ClusterCredentials implements Credentials {
     public Optional<Credential> find(String secretId) {
         refresh();
         return book.find(secretId);
+    }
+
+    @Override
+    public Optional<Credential> anyOf(TenantName tenant) {
+        return list().stream()
+                .filter(credential -> credential.tenant().equals(tenant))
+                .findFirst();
     }
 
     @Override

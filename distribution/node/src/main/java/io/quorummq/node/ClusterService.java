@@ -67,6 +67,7 @@ final class ClusterService implements PeerService {
                         ClusterRequest.CREDENTIAL_ADD,
                         ClusterRequest.CREDENTIAL_ADD_WITH_ROLES,
                         ClusterRequest.CREDENTIAL_SET,
+                        ClusterRequest.CREDENTIAL_ADD_TO_TENANT,
                         ClusterRequest.CREDENTIAL_REMOVE ->
                     leader.call(request, serving -> commands.perform(request, serving));
                 case ClusterSessions.BEGIN, ClusterSessions.FIND, ClusterSessions.END ->

@@ -44,6 +44,13 @@ final class CredentialCommands {
                     CompletableFuture.completedFuture(new CredentialListing(credentials.list()).bytes());
                 case ClusterRequest.CREDENTIAL_ADD, ClusterRequest.CREDENTIAL_ADD_WITH_ROLES ->
                     write(request, serving, credentials.with(added(request)));
+                case ClusterRequest.CREDENTIAL_ADD_TO_TENANT -> {
+                    var added = added(request).in(request.argument(ClusterRequest.TENANT));
+                    if (!serving.broker().broker().tenants().orElseThrow().exists(added.tenant())) {
+                        throw CredentialException.noTenant(added.tenant());
+                    }
+                    yield write(request, serving, credentials.with(added));
+                }
                 case ClusterRequest.CREDENTIAL_SET -> {
                     var change = CredentialChange.of(request);
                     requireLevel();
@@ -104,8 +111,10 @@ final class CredentialCommands {
     /** What was done to whom; never a key. */
     private static String inWords(ClusterRequest request) {
         var change = CredentialChange.of(request);
+        var tenant = request.arguments().get(ClusterRequest.TENANT);
         return request.command()
                 + " " + request.argument(ClusterRequest.SECRET_ID)
+                + (tenant == null ? "" : ", tenant " + tenant)
                 + (change.roles() == null ? "" : ", roles " + change.roles())
                 + (change.isOlderKeyDropped() ? ", older key dropped" : "")
                 + (change.newKey() == null ? "" : ", new key");

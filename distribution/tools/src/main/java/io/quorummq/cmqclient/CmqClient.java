@@ -2,6 +2,7 @@
 package io.quorummq.cmqclient;
 
 import io.quorummq.core.credential.Credential;
+import io.quorummq.core.tenant.TenantName;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
@@ -15,6 +16,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Calls the CMQ HTTP API of one endpoint without holding a thread per call: signed form POSTs over a bounded pool of
@@ -280,5 +282,14 @@ public final class CmqClient implements AutoCloseable {
                 (int) CmqReply.number(message, "dequeueCount"),
                 CmqReply.text(message, "deadLetterSourceQueue"),
                 CmqReply.text(message, "deadLetterReason"));
+    }
+
+    /** Has an operator's calls be for this tenant from now on; null for the credential's own. */
+    public CmqClient actingFor(@Nullable String tenant) {
+        if (tenant != null && !TenantName.isValid(tenant)) {
+            throw new IllegalArgumentException("no tenant can have the name '" + tenant + "'");
+        }
+        form.actFor(tenant);
+        return this;
     }
 }

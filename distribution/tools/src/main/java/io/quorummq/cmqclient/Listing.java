@@ -16,6 +16,7 @@ public enum Listing {
     CONSUMERS("DescribeConsumers", "consumerList", 1000),
     CONNECTIONS("DescribeConnections", "connectionList", 1000),
     DEAD_LETTERS("DescribeDeadLetters", "groupList", 1000),
+    TENANTS("DescribeTenants", "tenantList", 1000),
     MOVES("DescribeMoves", "moveList", 1000);
 
     private final String action;

@@ -11,6 +11,7 @@ import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /** Makes the signed form of one call: the caller's parameters, the common ones, and the signature over all of them. */
 final class SignedForm {
@@ -21,6 +22,7 @@ final class SignedForm {
     private final HttpSignature signature = new HttpSignature();
     private final InstantSource clock;
     private final AtomicInteger nonce;
+    private volatile @Nullable String tenant;
 
     SignedForm(Endpoint endpoint, Credential credential, InstantSource clock, int firstNonce) {
         this.endpoint = endpoint;
@@ -29,10 +31,17 @@ final class SignedForm {
         this.nonce = new AtomicInteger(firstNonce);
     }
 
+    void actFor(@Nullable String other) {
+        tenant = other;
+    }
+
     /** The body of a POST. */
     byte[] of(String action, Map<String, String> parameters) {
         var all = new HashMap<>(parameters);
         all.put("Action", action);
+        if (tenant != null) {
+            all.putIfAbsent("tenant", tenant);
+        }
         all.put("Nonce", Integer.toString(nonce.incrementAndGet() & Integer.MAX_VALUE));
         all.put("SecretId", credential.secretId());
         all.put("SignatureMethod", METHOD);

@@ -19,6 +19,7 @@ public final class ActionCalls {
     /** None of them waits for messages, so nothing has to end when the browser goes. */
     private static final Set<String> ALLOWED = Set.of(
             "DescribeOverview",
+            "DescribeTenants",
             "DescribeQueues",
             "DescribeTopics",
             "DescribeConsumers",

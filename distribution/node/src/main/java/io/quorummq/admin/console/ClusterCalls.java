@@ -43,6 +43,10 @@ public final class ClusterCalls {
                 "roles",
                 List.copyOf(Objects.requireNonNullElse(user.roles(), Set.of())),
                 "administrator",
+                user.isAdministrator(),
+                "tenant",
+                user.tenant().value(),
+                "unlimited",
                 user.isUnlimited(),
                 "keys",
                 user.keys().size());
@@ -58,12 +62,16 @@ public final class ClusterCalls {
     }
 
     /** Answers the key that it has made, this once. */
-    CompletableFuture<byte[]> addUser(Credential by, String user, String roles) {
+    CompletableFuture<byte[]> addUser(Credential by, String user, String roles, String tenant) {
         var made = Credential.generate(random);
         var id = user.isEmpty() ? made.secretId() : user;
         var request = roles.isEmpty()
                 ? ClusterRequest.of(ClusterRequest.CREDENTIAL_ADD)
                 : ClusterRequest.of(ClusterRequest.CREDENTIAL_ADD_WITH_ROLES).with(ClusterRequest.ROLES, roles);
+        if (!tenant.isEmpty()) {
+            request = new ClusterRequest(ClusterRequest.CREDENTIAL_ADD_TO_TENANT, request.arguments())
+                    .with(ClusterRequest.TENANT, tenant);
+        }
         return askAs(by, request.with(ClusterRequest.SECRET_ID, id).with(ClusterRequest.SECRET_KEY, made.secretKey()))
                 .thenApply(added -> Json.bytes(Map.of("user", id, "key", made.secretKey())));
     }
@@ -92,7 +100,7 @@ public final class ClusterCalls {
     }
 
     private CompletableFuture<byte[]> askAs(Credential by, ClusterRequest request) {
-        if (!by.isUnlimited()) {
+        if (!by.isAdministrator()) {
             throw new ConsoleException(
                     HttpStatus.FORBIDDEN_403, "Users are managed with the role " + Credential.ADMINISTRATOR + ".");
         }

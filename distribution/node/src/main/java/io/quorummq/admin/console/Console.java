@@ -135,7 +135,7 @@ public final class Console implements Request.Handler, AutoCloseable {
             }
             case "DescribeCluster" -> cluster.status();
             case "DescribeUsers" -> cluster.listUsers(user);
-            case "AddUser" -> cluster.addUser(user, other, roles);
+            case "AddUser" -> cluster.addUser(user, other, roles, form.getOrDefault("tenant", ""));
             case "SetRoles" -> cluster.setRoles(user, other, roles);
             case "RemoveUser" -> cluster.removeUser(user, other);
             default -> actions.call(call, user, form, exchange);

@@ -1,0 +1,57 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.admin;
+
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.Meter;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
+import io.quorummq.core.queue.Broker;
+import io.quorummq.core.tenant.Tenants;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** What each tenant uses, and may use. */
+final class TenantMeters {
+    private final MeterRegistry registry;
+    private final List<Meter> shown = new ArrayList<>();
+
+    /** Meters hold what they read weakly. */
+    private List<Tenants.Figures> tenants = List.of();
+
+    TenantMeters(MeterRegistry registry) {
+        this.registry = registry;
+    }
+
+    /** Shows none on a node that does not lead. */
+    void refresh(Optional<Broker> leading) {
+        shown.forEach(registry::remove);
+        shown.clear();
+        tenants = leading.flatMap(Broker::tenants)
+                .map(all -> all.figures(any -> true))
+                .orElse(List.of());
+        for (var figures : tenants) {
+            var tags = Tags.of("tenant", figures.tenant().name().value());
+            gauge("quorummq.tenant.messages", "Messages in all queues of a tenant", tags, figures.messages());
+            figures.used()
+                    .forEach((quota, used) -> gauge(
+                            "quorummq.tenant.used", "What a tenant has", tags.and("resource", quota.noun()), used));
+            figures.tenant()
+                    .limits()
+                    .forEach((quota, limit) -> gauge(
+                            "quorummq.tenant.limit",
+                            "What a tenant may have, or do in a second",
+                            tags.and("resource", quota.noun()),
+                            limit));
+            shown.add(FunctionCounter.builder("quorummq.tenant.throttled", figures, Tenants.Figures::throttled)
+                    .description("Requests and messages that a tenant's rates refused since this node leads")
+                    .tags(tags)
+                    .register(registry));
+        }
+    }
+
+    private void gauge(String name, String about, Tags tags, long value) {
+        shown.add(Gauge.builder(name, () -> value).description(about).tags(tags).register(registry));
+    }
+}

@@ -1,0 +1,109 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.cli;
+
+import io.quorummq.cmqclient.Listing;
+import io.quorummq.core.tenant.Quota;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code quorummq tenant}: who shares the cluster, and how much each may use. */
+@Command(
+        name = "tenant",
+        addMethodSubcommands = false,
+        mixinStandardHelpOptions = true,
+        description = "List, show, create, limit and delete tenants of a running node.")
+public final class TenantCommand implements Runnable {
+    private static final String LIMITS =
+            "maxQps, maxBps, maxQueues, maxTopics, maxSubscriptions, maxConnections, maxLeased, maxDelayed: a number, or none";
+    private static final AttributeWords WORDS = new AttributeWords(
+            "a tenant", Stream.of(Quota.values()).map(Quota::parameter).toList(), List.of());
+
+    @Mixin
+    private CmqCommands commands;
+
+    @Spec
+    @SuppressWarnings("NullAway.Init") // set before any command runs
+    private CommandSpec spec;
+
+    public TenantCommand(CmqCommands commands) {
+        this.commands = commands;
+    }
+
+    @Override
+    public void run() {
+        throw new ParameterException(spec.commandLine(), "tenant needs a command: list, show, create, set or delete");
+    }
+
+    @Command(name = "list", mixinStandardHelpOptions = true, description = "List tenants with what they use.")
+    int list(
+            @Parameters(arity = "0..1", paramLabel = "WORD", description = "only tenants whose name contains it")
+                    @Nullable
+                    String word,
+            @Mixin ListOptions list) {
+        return list.search(commands, spec, Report.TENANTS, word);
+    }
+
+    @Command(name = "show", mixinStandardHelpOptions = true, description = "Show what a tenant uses, and its limits.")
+    int show(
+            @Parameters(paramLabel = "TENANT", description = "its name") String tenant,
+            @Option(names = "--json", description = "as a JSON object") boolean json) {
+        return commands.run(spec, (client, out) -> {
+            for (var row : Listing.TENANTS.all(client, Map.of("tenant", tenant))) {
+                if (!row.text("tenantName").equals(tenant)) {
+                    continue;
+                }
+                if (json) {
+                    JsonOut.print(out, row.members());
+                } else {
+                    AttributeText.print(out, row.members(), name -> false);
+                }
+            }
+        });
+    }
+
+    @Command(
+            name = "create",
+            mixinStandardHelpOptions = true,
+            description = "Create a tenant; 'credential add --tenant' gives it a login.")
+    int create(
+            @Parameters(index = "0", paramLabel = "TENANT", description = "small letters, digits and hyphens")
+                    String tenant,
+            @Parameters(index = "1..*", arity = "0..*", paramLabel = "LIMIT=VALUE", description = LIMITS) @Nullable
+                    List<String> limits) {
+        return call("CreateTenant", tenant, limits == null ? List.of() : limits);
+    }
+
+    @Command(name = "set", mixinStandardHelpOptions = true, description = "Change limits of a tenant.")
+    int set(
+            @Parameters(index = "0", paramLabel = "TENANT", description = "its name") String tenant,
+            @Parameters(index = "1..*", arity = "1..*", paramLabel = "LIMIT=VALUE", description = LIMITS)
+                    List<String> limits) {
+        return call("SetTenantAttributes", tenant, limits);
+    }
+
+    @Command(
+            name = "delete",
+            mixinStandardHelpOptions = true,
+            description = "Delete a tenant that has no credentials, queues, topics or dead letters.")
+    int delete(@Parameters(paramLabel = "TENANT", description = "its name") String tenant) {
+        return call("DeleteTenant", tenant, List.of());
+    }
+
+    private int call(String action, String tenant, List<String> limits) {
+        var parameters = new HashMap<>(WORDS.parse(spec.commandLine(), limits));
+        parameters.replaceAll((limit, value) -> value.isEmpty() ? "none" : value);
+        parameters.put("tenantName", tenant);
+        return commands.run(
+                spec, (client, out) -> client.call(action, parameters).join());
+    }
+}

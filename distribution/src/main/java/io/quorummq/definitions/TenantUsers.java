@@ -1,0 +1,26 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.definitions;
+
+import io.quorummq.cluster.CredentialChange;
+import io.quorummq.core.credential.Credential;
+import java.util.List;
+
+/** The users of one tenant: a file of definitions is that of one. */
+public record TenantUsers(Users all, String tenant) implements Users {
+    @Override
+    public List<Credential> list() {
+        return all.list().stream()
+                .filter(user -> user.tenant().value().equals(tenant))
+                .toList();
+    }
+
+    @Override
+    public void add(Credential added) {
+        all.add(added.in(tenant));
+    }
+
+    @Override
+    public void change(String secretId, CredentialChange change) {
+        all.change(secretId, change);
+    }
+}

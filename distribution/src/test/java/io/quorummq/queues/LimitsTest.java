@@ -1,0 +1,168 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.queues;
+
+import static io.quorummq.queues.SharedNode.PATIENCE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.quorummq.queues.SharedNode.Jms;
+import jakarta.jms.JMSException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.apache.qpid.jms.JmsConnection;
+import org.apache.qpid.jms.JmsSendTimedOutException;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** What a tenant or a queue has no room for is refused, and nobody else notices. */
+@Tag("slow")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+final class LimitsTest {
+    private SharedNode shared;
+
+    @BeforeAll
+    void start(@TempDir Path directory) throws IOException {
+        shared = new SharedNode(directory, xml -> xml);
+    }
+
+    @AfterEach
+    void disconnect() throws Exception {
+        shared.closeClients();
+    }
+
+    @AfterAll
+    void stop() {
+        shared.close();
+    }
+
+    @Test
+    void countsAreBoundedOverHttp() {
+        var user = shared.tenant("maxQueues=1 maxTopics=1 maxSubscriptions=1 maxDelayed=1 maxLeased=1");
+        for (var step : List.of(
+                "CreateQueue queueName=%s:4450/10220",
+                "CreateTopic topicName=%s:4450/10610",
+                "Subscribe topicName=a subscriptionName=%s protocol=queue endpoint=a:4500/10480",
+                "SendMessage queueName=a msgBody=%s delaySeconds=900:6070/10690")) {
+            var parts = step.split(":");
+            user.call(parts[0].formatted("a"));
+            assertThat(user.outcome(parts[0].formatted("b"))).isEqualTo(parts[1]);
+        }
+        assertThat(List.of("DeclareQueue queueName=x.y", "DeclareTopic topicName=x.y"))
+                .map(user::outcome)
+                .containsExactly("4450/10220", "4450/10610");
+        user.call("BatchSendMessage queueName=a msgBody.0=x msgBody.1=y");
+        var handles = user.list("BatchReceiveMessage queueName=a numOfMsg=2", "msgInfoList", "receiptHandle");
+        assertThat(handles).hasSize(1);
+        assertThat(user.outcome("ReceiveMessage queueName=DLQ")).isEqualTo("6070/10690");
+        user.call("DeleteMessage queueName=a receiptHandle=" + handles.get(0));
+        user.call("ReceiveMessage queueName=a");
+        shared.command("tenant set " + user.tenant + " maxQueues=none");
+        user.call("CreateQueue queueName=b");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void countsAreBoundedOverJms(Jms client) throws Exception {
+        var user = shared.tenant("maxQueues=1 maxTopics=0 maxConnections=1");
+        var session = user.session(client);
+        session.createConsumer(session.createQueue(user.address("a")));
+        assertThatThrownBy(() -> user.session(client)).isInstanceOf(JMSException.class);
+        assertThat(user.outcome("ReceiveMessage queueName=a pollingWaitSeconds=1"))
+                .isEqualTo("4480/10460");
+        assertThatThrownBy(() -> session.createConsumer(session.createQueue(user.address("b"))))
+                .hasStackTraceContaining("maxQueues=1");
+        assertThatThrownBy(() -> session.createConsumer(session.createTopic(user.address("c"))))
+                .hasStackTraceContaining("maxTopics=0");
+        shared.closeClients();
+        await().ignoreExceptions().until(() -> user.session(client) != null);
+    }
+
+    @Test
+    void aConnectionThatBreaksIsCountedNoMore() throws Exception {
+        var user = shared.tenant("");
+        var watcher = shared.user(user.tenant, "");
+        for (var client : Jms.values()) {
+            user.session(client);
+        }
+        Callable<Long> counted =
+                () -> watcher.call("DescribeTenants").rows("tenantList").get(0).number("connections");
+        assertThat(counted.call()).isEqualTo(3);
+        shared.command("credential remove " + user.id);
+        await().until(counted, count -> count == 0);
+        await().ignoreExceptions().untilAsserted(shared::closeClients);
+    }
+
+    @Test
+    void ratesRefuseWithTheirOwnCodesAndLeaveReceiversAndOthersAlone() {
+        var user = shared.tenant("");
+        var other = shared.tenant("");
+        var send = "SendMessage queueName=q msgBody=" + "x".repeat(1000);
+        user.call("CreateQueue queueName=q maxBps=1");
+        other.call("CreateQueue queueName=q");
+        assertThat(List.of(send, send, "ReceiveMessage queueName=q"))
+                .map(user::outcome)
+                .containsExactly("ok", "4420/10250", "ok");
+        user.call("SetQueueAttributes queueName=q maxBps=none");
+        shared.command("tenant set " + user.tenant + " maxBps=1");
+        assertThat(List.of(send, send, "ReceiveMessage queueName=q"))
+                .map(user::outcome)
+                .containsExactly("ok", "4480/10460", "ok");
+        assertThat(List.of(send, send)).map(other::outcome).containsOnly("ok");
+        shared.command("tenant set " + user.tenant + " maxQps=1");
+        await().until(() -> user.outcome("ListQueue").equals("4480/10460"));
+    }
+
+    @Test
+    void anAmqpSenderGetsNoCreditWhileItIsAhead() throws Exception {
+        var user = shared.tenant("maxBps=1");
+        var connection = (JmsConnection) user.connect(Jms.AMQP);
+        var session = connection.createSession();
+        var producer = session.createProducer(session.createQueue("q"));
+        producer.send(session.createTextMessage("first"));
+        connection.setSendTimeout(300);
+        assertThatThrownBy(() -> producer.send(session.createTextMessage("second")))
+                .isInstanceOf(JmsSendTimedOutException.class);
+        connection.setSendTimeout(PATIENCE);
+        shared.command("tenant set " + user.tenant + " maxBps=none maxQps=50");
+        for (var i = 0; i < 100; i++) {
+            producer.send(session.createTextMessage("paced"));
+        }
+        assertThat(user.call("DescribeOverview").number("messages")).isEqualTo(101);
+    }
+
+    @Test
+    void aCoreSenderIsSlowedByItsCreditWithoutARefusal() throws Exception {
+        var user = shared.tenant("maxBps=200000");
+        var session = user.session(Jms.CORE);
+        var producer = session.createProducer(session.createQueue(user.address("q")));
+        var message = session.createBytesMessage();
+        message.writeBytes(new byte[50_000]);
+        for (var i = 0; i < 20; i++) {
+            producer.send(message);
+        }
+        assertThat(user.call("DescribeOverview").number("messages")).isEqualTo(20);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"CORE", "OPENWIRE"})
+    void aSenderThatIsFarAheadIsRefused(Jms client) throws Exception {
+        var user = shared.tenant("");
+        user.call("CreateQueue queueName=q maxBps=1");
+        var session = user.session(client);
+        var producer = session.createProducer(session.createQueue(user.address("q")));
+        producer.send(session.createTextMessage("first"));
+        assertThatThrownBy(() -> producer.send(session.createTextMessage("second")))
+                .hasMessageContaining("maxBps=1");
+        assertThat(user.call("DescribeOverview").number("messages")).isEqualTo(1);
+    }
+}

@@ -1,0 +1,163 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.queues;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorummq.cmqclient.CmqClient;
+import io.quorummq.cmqclient.CmqRefusal;
+import io.quorummq.cmqclient.Row;
+import io.quorummq.config.Port;
+import io.quorummq.core.credential.Credential;
+import io.quorummq.openwire.ClassicClient;
+import jakarta.jms.Connection;
+import jakarta.jms.ConnectionFactory;
+import jakarta.jms.JMSException;
+import jakarta.jms.Session;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
+import org.apache.qpid.jms.JmsConnectionFactory;
+
+/** A node for tests that each have tenants of their own. */
+final class SharedNode implements AutoCloseable {
+    static final String KEY = "key";
+    static final long PATIENCE = 20_000;
+
+    final TestNode node;
+    private final AtomicInteger numbers = new AtomicInteger();
+    private final Deque<AutoCloseable> opened = new ConcurrentLinkedDeque<>();
+
+    /** The clients of JMS. */
+    enum Jms {
+        AMQP,
+        CORE,
+        OPENWIRE
+    }
+
+    SharedNode(Path directory, UnaryOperator<String> brokerXml) throws IOException {
+        node = new TestNode(
+                directory,
+                xml -> brokerXml
+                        .apply(xml)
+                        .replace("protocols=CORE,AMQP;", "protocols=CORE,AMQP,STOMP,MQTT,OPENWIRE;"));
+    }
+
+    /** What a command of the operator says on stderr. */
+    String refusalOf(String words) {
+        try (var cmq = node.cmq()) {
+            return new Operator(node, cmq).type(List.of(words.split(" ")));
+        }
+    }
+
+    void command(String words) {
+        assertThat(refusalOf(words)).isEmpty();
+    }
+
+    /** A new tenant with these limits, and a credential for it. */
+    User tenant(String limits) {
+        var name = "t" + numbers.incrementAndGet();
+        command("tenant create " + name + " " + limits);
+        return user(name, "");
+    }
+
+    User user(String tenant, String options) {
+        var id = "AKID" + numbers.incrementAndGet();
+        command("credential add " + id + " --secret-key=" + KEY + " --tenant=" + tenant + " " + options);
+        return new User(tenant, id);
+    }
+
+    void closeClients() throws Exception {
+        while (!opened.isEmpty()) {
+            opened.pop().close();
+        }
+    }
+
+    @Override
+    public void close() {
+        node.close();
+    }
+
+    final class User {
+        final String tenant;
+        final String id;
+
+        User(String tenant, String id) {
+            this.tenant = tenant;
+            this.id = id;
+        }
+
+        String address(String name) {
+            return tenant + "." + name;
+        }
+
+        /** @param words an action, and its parameters as {@code name=value} */
+        Row call(String words) {
+            var all = List.of(words.split(" "));
+            try (var cmq = CmqClient.blocking(
+                    URI.create("http://127.0.0.1:" + node.port(Port.CMQ)),
+                    new Credential(id, KEY),
+                    node,
+                    new SecureRandom())) {
+                return cmq.answer(
+                        all.get(0),
+                        all.stream()
+                                .skip(1)
+                                .map(word -> word.split("=", 2))
+                                .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1])));
+            }
+        }
+
+        /** {@code 4440/10100}, or {@code ok}. */
+        String outcome(String words) {
+            try {
+                call(words);
+                return "ok";
+            } catch (CompletionException e) {
+                if (e.getCause() instanceof CmqRefusal refusal) {
+                    return refusal.code() + "/" + refusal.moduleCode();
+                }
+                throw e;
+            }
+        }
+
+        List<String> list(String words, String list, String member) {
+            return call(words).rows(list).stream().map(row -> row.text(member)).toList();
+        }
+
+        Connection connect(Jms client) throws JMSException {
+            var at = "://127.0.0.1:" + node.port(Port.CORE);
+            ConnectionFactory factory = switch (client) {
+                case AMQP -> new JmsConnectionFactory("amqp" + at);
+                case CORE -> new ActiveMQConnectionFactory("tcp" + at);
+                case OPENWIRE -> ClassicClient.at("tcp" + at + "?jms.watchTopicAdvisories=false");
+            };
+            var connection = factory.createConnection(id, KEY);
+            opened.push(connection);
+            return connection;
+        }
+
+        Session session(Jms client) throws JMSException {
+            return started(connect(client));
+        }
+
+        Session session(Jms client, String clientId) throws JMSException {
+            var connection = connect(client);
+            connection.setClientID(clientId);
+            return started(connection);
+        }
+
+        private Session started(Connection connection) throws JMSException {
+            connection.start();
+            return connection.createSession(false, Session.AUTO_ACKNOWLEDGE);
+        }
+    }
+}

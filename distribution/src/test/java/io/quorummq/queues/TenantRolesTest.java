@@ -1,0 +1,83 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.queues;
+
+import static io.quorummq.queues.SharedNode.PATIENCE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorummq.queues.SharedNode.Jms;
+import jakarta.jms.JMSException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Roles count within a tenant, and reach no other. */
+@Tag("slow")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+final class TenantRolesTest {
+    private SharedNode shared;
+
+    @BeforeAll
+    void start(@TempDir Path directory) throws IOException {
+        shared = new SharedNode(directory, TenantRolesTest::withRoles);
+    }
+
+    @AfterEach
+    void disconnect() throws Exception {
+        shared.closeClients();
+    }
+
+    @AfterAll
+    void stop() {
+        shared.close();
+    }
+
+    @Test
+    void aRoleForEveryAddressEndsAtItsTenant() throws Exception {
+        shared.command("tenant create acme");
+        shared.command("queue create orders --tenant acme");
+        var administrator = shared.user("acme", "--role=quorummq-admin");
+        assertThat(shared.user("acme", "").outcome("SendMessage queueName=orders msgBody=x"))
+                .isEqualTo("4000/10461");
+        assertThat(shared.user("acme", "--role=app").outcome("SendMessage queueName=orders msgBody=x"))
+                .isEqualTo("ok");
+        assertThat(administrator.outcome("CreateTenant tenantName=more")).isEqualTo("4000/10461");
+        var application = shared.user("default", "--role=app");
+        assertThat(application.outcome("ListQueue tenant=acme")).isEqualTo("4000/10461");
+        for (var client : Jms.values()) {
+            var session = application.session(client);
+            session.createConsumer(session.createTopic("eu.*"));
+            for (var foreign : List.of("acme.orders", "DLQ::acme.orders", "*.news", "activemq.*")) {
+                assertThatThrownBy(
+                                () -> session.createConsumer(
+                                        foreign.contains("*")
+                                                ? session.createTopic(foreign)
+                                                : session.createQueue(foreign)),
+                                client + " " + foreign)
+                        .isInstanceOf(JMSException.class);
+            }
+        }
+        var operator = shared.user("default", "--role=quorummq-admin").session(Jms.CORE);
+        assertThat(operator.createConsumer(operator.createQueue("acme.orders")).receive(PATIENCE))
+                .isNotNull();
+    }
+
+    private static String withRoles(String xml) {
+        var granted = Stream.of("send", "consume", "createAddress", "createNonDurableQueue", "deleteNonDurableQueue")
+                .map("<permission type='%s' roles='app'/>"::formatted)
+                .collect(Collectors.joining());
+        return xml.replace(
+                "<address-settings>",
+                "<security-settings><security-setting match='#'>" + granted
+                        + "</security-setting></security-settings><address-settings>");
+    }
+}

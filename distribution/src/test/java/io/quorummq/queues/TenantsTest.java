@@ -1,0 +1,359 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.queues;
+
+import static io.quorummq.queues.SharedNode.PATIENCE;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.awaitility.Awaitility.await;
+
+import io.quorummq.config.Port;
+import io.quorummq.queues.SharedNode.Jms;
+import io.quorummq.queues.SharedNode.User;
+import jakarta.jms.JMSException;
+import jakarta.jms.MessageConsumer;
+import jakarta.jms.Session;
+import jakarta.jms.TextMessage;
+import java.io.IOException;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Scanner;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.api.core.client.ActiveMQClient;
+import org.apache.activemq.artemis.core.protocol.core.CoreRemotingConnection;
+import org.apache.activemq.artemis.core.protocol.core.impl.wireformat.CreateQueueMessage;
+import org.apache.qpid.protonj2.client.Client;
+import org.apache.qpid.protonj2.client.ConnectionOptions;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Two tenants with the same names see nothing of each other. */
+@Tag("slow")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+final class TenantsTest {
+    private SharedNode shared;
+
+    @BeforeAll
+    void start(@TempDir Path directory) throws IOException {
+        shared = new SharedNode(directory, xml -> xml);
+    }
+
+    @AfterEach
+    void disconnect() throws Exception {
+        shared.closeClients();
+    }
+
+    @AfterAll
+    void stop() {
+        shared.close();
+    }
+
+    @Test
+    void namesListsAndCountsAreApartAndOutliveTheLeader() throws Exception {
+        var both = List.of(shared.tenant("maxQueues=7"), shared.tenant(""));
+        for (var user : both) {
+            user.call("CreateQueue queueName=orders trace=1");
+            user.call("CreateQueue queueName=only-" + user.tenant);
+            user.call("CreateTopic topicName=news");
+            user.call("Subscribe topicName=news subscriptionName=all protocol=queue endpoint=orders");
+        }
+        shared.node.restartAfter(Duration.ZERO);
+        both.forEach(user -> user.call("PublishMessage topicName=NEWS msgBody=" + user.tenant));
+        for (var user : both) {
+            assertThat(user.list("ListQueue", "queueList", "queueName"))
+                    .containsExactly("DLQ", "ExpiryQueue", "only-" + user.tenant, "orders")
+                    .isEqualTo(user.list("DescribeQueues", "queueList", "queueName"));
+            assertThat(user.list("ListTopic", "topicList", "topicName"))
+                    .containsExactly("news")
+                    .isEqualTo(user.list("DescribeTopics", "topicList", "topicName"));
+            assertThat(user.list("DescribeTenants", "tenantList", "tenantName")).containsExactly(user.tenant);
+            assertThat(user.call("DescribeOverview").number("messages")).isEqualTo(1);
+            var message = user.call("ReceiveMessage queueName=Orders");
+            assertThat(message.text("msgBody")).isEqualTo(user.tenant);
+            await().untilAsserted(
+                            () -> assertThat(user.list("QueryMessageTrace queueName=orders", "eventList", "msgId"))
+                                    .containsOnly(message.text("msgId")));
+        }
+        assertThat(shared.user("default", "").list("DescribeQueues", "queueList", "queueName"))
+                .noneMatch(name -> name.contains("orders"));
+        try (var page = URI.create("http://127.0.0.1:" + shared.node.port(Port.ADMIN) + "/metrics")
+                .toURL()
+                .openStream()) {
+            var first = both.get(0).tenant;
+            assertThat(new String(page.readAllBytes(), UTF_8))
+                    .contains(
+                            "quorummq_tenant_used{resource=\"queues\",tenant=\"" + first + "\"} 2",
+                            "quorummq_tenant_limit{resource=\"queues\",tenant=\"" + first + "\"} 7",
+                            "quorummq_queue_messages{queue=\"" + first + ".orders\",state=\"leased\"} 1");
+        }
+    }
+
+    @Test
+    void whatAnotherHasIsNotThereOverHttp() throws Exception {
+        var owner = shared.tenant("");
+        var other = shared.tenant("");
+        owner.call("CreateQueue queueName=secret");
+        owner.session(Jms.AMQP);
+        var move = owner.call("DiscardMessages queueName=secret").text("moveId");
+        other.call("CreateTopic topicName=news");
+        for (var name : List.of("secret", owner.address("secret"), "DLQ::" + owner.address("secret"))) {
+            for (var action : List.of(
+                    "BrowseMessages queueName=",
+                    "PurgeQueue queueName=",
+                    "RemoveQueue queueName=",
+                    "DescribeConsumers queueName=",
+                    "PutMessage msgBody=x queueName=",
+                    "MoveMessages queueName=DLQ targetQueue=")) {
+                assertThat(other.outcome(action + name)).as(action + name).isEqualTo("4440/10100");
+            }
+        }
+        assertThat(other.outcome("Subscribe topicName=news subscriptionName=s protocol=queue endpoint=secret"))
+                .isEqualTo("4440/10100");
+        assertThat(other.outcome("CreateQueue queueName=q deadLetterQueueName=secret policy=0 maxReceiveCount=1"))
+                .isEqualTo("4000/10730");
+        assertThat(other.outcome("CancelMove moveId=" + move)).isEqualTo(other.outcome("CancelMove moveId=0"));
+        assertThat(List.of("DescribeMoves", "DescribeConnections"))
+                .allMatch(action -> other.call(action).number("totalCount") == 0);
+        assertThat(List.of(
+                        "ListQueue tenant=" + owner.tenant,
+                        "ListQueue tenant=nobody",
+                        "ListQueue tenant=default",
+                        "CreateTenant tenantName=mine",
+                        "SetTenantAttributes maxQps=none tenantName=" + other.tenant))
+                .map(other::outcome)
+                .containsOnly("4000/10461");
+        shared.command("send secret by-operator --tenant " + owner.tenant);
+        assertThat(owner.call("ReceiveMessage queueName=secret").text("msgBody"))
+                .isEqualTo("by-operator");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void clientIdsAndSubscriptionsAreApart(Jms client) throws Exception {
+        var both = List.of(shared.tenant(""), shared.tenant(""));
+        var sessions =
+                List.of(both.get(0).session(client, "billing"), both.get(1).session(client, "billing"));
+        assertThatThrownBy(() -> both.get(0).session(client, "billing")).isInstanceOf(JMSException.class);
+        var consumers = new ArrayList<MessageConsumer>();
+        for (var i = 0; i < 2; i++) {
+            consumers.add(sessions.get(i)
+                    .createDurableSubscriber(
+                            sessions.get(i).createTopic(both.get(i).address("news")), "all"));
+        }
+        for (var i = 0; i < 2; i++) {
+            var user = both.get(i);
+            user.call("PublishMessage topicName=news msgBody=" + user.tenant);
+            assertThat(text(consumers.get(i))).isEqualTo(user.tenant);
+            consumers.get(i).close();
+            var session = sessions.get(i);
+            await().ignoreExceptions().untilAsserted(() -> session.unsubscribe("all"));
+            await().until(() ->
+                    user.list("DescribeQueues", "queueList", "queueName").equals(List.of("DLQ", "ExpiryQueue")));
+        }
+    }
+
+    @Test
+    void qpidJmsNeedsNoPrefix() throws Exception {
+        var user = shared.tenant("");
+        var session = user.session(Jms.AMQP);
+        session.createProducer(session.createQueue("orders")).send(session.createTextMessage("plain"));
+        assertThat(user.call("ReceiveMessage queueName=orders").text("msgBody")).isEqualTo("plain");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"CORE", "OPENWIRE"})
+    void whatAnotherHasIsRefusedAsWhatNobodyHas(Jms client) throws Exception {
+        var owner = shared.tenant("");
+        var other = shared.tenant("");
+        owner.call("CreateQueue queueName=here");
+        assertThat(refusals(other, client, owner.address("here")).replace("here", "gone"))
+                .isEqualTo(refusals(other, client, owner.address("gone")).replace("here", "gone"));
+        for (var name : List.of("DLQ", "activemq.management")) {
+            refusals(other, client, name);
+        }
+        for (var name : List.of("#", ">", "*.news", "activemq.notifications", "ActiveMQ.Advisory.Connection")) {
+            var session = other.session(client);
+            assertThatThrownBy(() -> session.createConsumer(session.createTopic(name)), name)
+                    .isInstanceOf(JMSException.class);
+        }
+        var session = other.session(client);
+        catchThrowable(() -> session.createProducer(session.createQueue(other.address("DLQ::") + owner.address("here")))
+                .send(session.createTextMessage("x")));
+        assertThat(owner.call("DescribeOverview").number("messages")).isZero();
+    }
+
+    private static String refusals(User user, Jms client, String name) throws JMSException {
+        var session = user.session(client);
+        var queue = session.createQueue(name);
+        var all = Arrays.asList(
+                catchThrowable(() -> session.createProducer(queue).send(session.createTextMessage("x"))),
+                catchThrowable(() -> session.createConsumer(queue)));
+        assertThat(all).as(name).doesNotContainNull();
+        return all.toString();
+    }
+
+    @Test
+    void soItIsForPlainAmqp() throws Exception {
+        var owner = shared.tenant("");
+        var other = shared.tenant("");
+        owner.call("CreateQueue queueName=here");
+        try (var client = Client.create();
+                var connection = client.connect(
+                        "127.0.0.1",
+                        shared.node.port(Port.AMQP),
+                        new ConnectionOptions().user(other.id).password(SharedNode.KEY))) {
+            connection.openSender(other.address("here")).openFuture().get();
+            for (var name : List.of(owner.address("here"), owner.address("gone"), "#", "activemq.management", "DLQ")) {
+                assertThatThrownBy(
+                                () -> connection.openSender(name).openFuture().get(), name)
+                        .hasMessageContaining("amqp:not-found");
+                assertThatThrownBy(
+                                () -> connection.openReceiver(name).openFuture().get(), name)
+                        .hasMessageContaining("amqp:not-found");
+            }
+        }
+    }
+
+    @Test
+    void soItIsForStompAndMqttIsRefused() throws Exception {
+        var owner = shared.tenant("");
+        var other = shared.tenant("");
+        owner.call("CreateQueue queueName=some");
+        assertThat(stomp(other, other.address("some"))).contains("RECEIPT");
+        assertThat(stomp(other, owner.address("some")))
+                .contains("ERROR")
+                .isEqualTo(stomp(other, owner.address("none")).replace("none", "some"));
+        assertThat(List.of(other, shared.user("default", "")))
+                .map(this::isLetInByMqtt)
+                .containsExactly(false, true);
+    }
+
+    private String stomp(User user, String address) throws IOException {
+        try (var socket = new Socket("127.0.0.1", shared.node.port(Port.CORE))) {
+            var frames = new Scanner(socket.getInputStream(), UTF_8).useDelimiter("\0");
+            socket.getOutputStream().write(("CONNECT\nlogin:" + user.id + "\npasscode:key\n\n\0").getBytes(UTF_8));
+            assertThat(frames.next()).contains("CONNECTED");
+            socket.getOutputStream().write(("SEND\nreceipt:1\ndestination:" + address + "\n\nx\0").getBytes(UTF_8));
+            return frames.next();
+        }
+    }
+
+    private boolean isLetInByMqtt(User user) throws IOException {
+        try (var socket = new Socket("127.0.0.1", shared.node.port(Port.CORE))) {
+            var connect = "\0\4MQTT\4\302\0\0\0\1c\0" + (char) user.id.length() + user.id + "\0\3key";
+            socket.getOutputStream()
+                    .write(("\20" + (char) connect.length() + connect).getBytes(StandardCharsets.ISO_8859_1));
+            return Arrays.equals(socket.getInputStream().readNBytes(4), new byte[] {0x20, 2, 0, 0});
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void temporaryQueuesAndWildcardsStayInTheirTenant(Jms client) throws Exception {
+        var owner = shared.tenant("");
+        var other = shared.tenant("");
+        var session = owner.session(client);
+        var foreign = other.session(client);
+        for (var temporary : List.of(session.createTemporaryQueue(), session.createTemporaryTopic())) {
+            var consumer = session.createConsumer(temporary);
+            catchThrowable(() -> foreign.createProducer(temporary).send(foreign.createTextMessage("foreign")));
+            session.createProducer(temporary).send(session.createTextMessage("own"));
+            assertThat(text(consumer)).isEqualTo("own");
+        }
+        var all = session.createConsumer(session.createTopic(owner.address(client == Jms.OPENWIRE ? ">" : "#")));
+        foreign.createProducer(foreign.createTopic(other.address("news"))).send(foreign.createTextMessage("foreign"));
+        session.createProducer(session.createTopic(owner.address("news"))).send(session.createTextMessage("own"));
+        assertThat(text(all)).isEqualTo("own");
+    }
+
+    @Test
+    void deadLettersStayWithTheirTenant() throws Exception {
+        var owner = shared.tenant("");
+        var other = shared.tenant("");
+        owner.call("CreateQueue queueName=work");
+        owner.call("SendMessage queueName=work msgBody=bad");
+        shared.node.restartAfter(Duration.ZERO);
+        try (var connection = owner.connect(Jms.CORE)) {
+            connection.start();
+            var session = connection.createSession(Session.SESSION_TRANSACTED);
+            var consumer = session.createConsumer(session.createQueue(owner.address("work")));
+            for (var attempt = 0; attempt < 10; attempt++) {
+                text(consumer);
+                session.rollback();
+            }
+        }
+        await().until(() ->
+                owner.list("DescribeDeadLetters", "groupList", "sourceQueue").equals(List.of("work")));
+        for (var user : List.of(other, shared.user("default", ""))) {
+            assertThat(user.outcome("ReceiveMessage queueName=DLQ")).isEqualTo("7000/10200");
+            assertThat(user.call("DescribeDeadLetters").number("msgCount")).isZero();
+        }
+        owner.call("MoveMessages queueName=DLQ sourceQueue=work");
+        assertThat(owner.call("ReceiveMessage queueName=work pollingWaitSeconds=20")
+                        .text("msgBody"))
+                .isEqualTo("bad");
+    }
+
+    @Test
+    void aTenantTakesNoAddressOverAndGoesOnlyWhenEmpty() {
+        shared.user("default", "").call("DeclareQueue queueName=EU.sales");
+        assertThat(shared.refusalOf("tenant create eu")).contains("EU.sales");
+        assertThat(shared.refusalOf("tenant create activemq")).contains("none of");
+        assertThat(shared.refusalOf("credential add --tenant nobody")).contains("there is no tenant nobody");
+        var user = shared.tenant("");
+        user.call("CreateQueue queueName=q");
+        assertThat(shared.refusalOf("tenant delete " + user.tenant)).contains(user.id);
+        shared.command("credential remove " + user.id);
+        assertThat(shared.refusalOf("tenant delete " + user.tenant)).contains("1 queues");
+        shared.command("queue delete q --tenant " + user.tenant);
+        shared.command("tenant delete " + user.tenant);
+        shared.node.restartAfter(Duration.ZERO);
+        shared.command("tenant create " + user.tenant);
+    }
+
+    @Test
+    void definitionsAreThoseOfOneTenant(@TempDir Path directory) throws IOException {
+        var from = shared.tenant("");
+        var to = shared.tenant("");
+        var file = directory.resolve("definitions.json");
+        from.call("CreateQueue queueName=q maxQps=7 deadLetterQueueName=DLQ policy=0 maxReceiveCount=2");
+        shared.command("definitions export " + file + " --tenant " + from.tenant);
+        assertThat(Files.readString(file)).contains(from.id).doesNotContain(to.id, TestNode.CREDENTIAL.secretId());
+        shared.command("definitions import " + file + " --no-users --tenant " + to.tenant);
+        assertThat(to.call("GetQueueAttributes queueName=q").number("qps")).isEqualTo(7);
+    }
+
+    @Test
+    void nobodyMakesAQueueWithoutASession() throws Exception {
+        var user = shared.tenant("");
+        try (var locator = ActiveMQClient.createServerLocator("tcp://127.0.0.1:" + shared.node.port(Port.CORE));
+                var factory = locator.createSessionFactory()) {
+            var name = SimpleString.of(user.address("planted"));
+            ((CoreRemotingConnection) factory.getConnection())
+                    .getChannel(1, -1)
+                    .send(new CreateQueueMessage(name, name, null, true, false, false));
+            factory.createSession(user.id, SharedNode.KEY, false, true, true, false, 0)
+                    .close();
+        }
+        assertThat(user.list("DescribeQueues", "queueList", "queueName")).containsExactly("DLQ", "ExpiryQueue");
+    }
+
+    private static String text(MessageConsumer consumer) throws JMSException {
+        return ((TextMessage) consumer.receive(PATIENCE)).getText();
+    }
+}

@@ -18,9 +18,16 @@ class CallError extends Error {
   }
 }
 
+let tenant;
+
+/** Has all calls be for this tenant; without one, for the user's own. */
+export function actFor(name) {
+  tenant = name;
+}
+
 /** Answers the members of the reply. A list is sent as name.0, name.1; what is undefined is left out. */
 export async function call(action, parameters = {}) {
-  const [status, text] = await post(action, formOf(parameters));
+  const [status, text] = await post(action, formOf({ tenant, ...parameters }));
   if (status === 401 && action !== "LogIn") {
     dispatchEvent(new CustomEvent("sessionend", { detail: text }));
   }

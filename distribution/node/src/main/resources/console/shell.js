@@ -3,6 +3,7 @@
 import { html, useLayoutEffect, useRef } from "./lib/preact.js";
 import { DialogHost } from "./parts/dialog.js";
 import { ClusterNotice, Toast } from "./parts/notices.js";
+import { TenantFilter, useTenant } from "./parts/tenants.js";
 import { ThemeSwitch } from "./parts/theme.js";
 import { useQuery } from "./query.js";
 import { link, useRoute, useWindowEvent } from "./route.js";
@@ -39,6 +40,7 @@ export function Shell({ session, onLogOut }) {
   const { screen: path, parameters } = useRoute();
   const screen = SCREENS.find((one) => one.path === path && (one.title || parameters.name)) ?? SCREENS[0];
   const place = link(screen.path, { name: parameters.name });
+  const [tenant, chooseTenant] = useTenant(session);
   const cluster = useQuery("DescribeCluster");
   const main = useRef();
   useWindowEvent("keydown", focusSearch);
@@ -55,6 +57,7 @@ export function Shell({ session, onLogOut }) {
       <a class="brand" href=${link("overview")}><img src="icon.svg" alt="" />QuorumMQ</a>
       <nav class="tabs" aria-label="Screens">${menu.map(entry)}</nav>
       <div class="row account">
+        <${TenantFilter} tenant=${tenant} onChoice=${chooseTenant} />
         <span class="muted cut" title=${session.user}>${session.user}</span>
         <${ThemeSwitch} />
         <button onClick=${onLogOut}>Log out</button>
@@ -62,8 +65,8 @@ export function Shell({ session, onLogOut }) {
     </header>
     <main ref=${main} tabindex="-1">
       <${ClusterNotice} cluster=${cluster} />
-      <div class="stack" key=${place}>
-        <${screen.view} parameters=${parameters} cluster=${cluster} session=${session} />
+      <div class="stack" key=${tenant + place}>
+        <${screen.view} parameters=${parameters} cluster=${cluster} session=${session} tenant=${tenant} />
         <${DialogHost} />
       </div>
     </main>

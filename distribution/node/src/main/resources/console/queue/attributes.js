@@ -15,6 +15,8 @@ const NUMBERS = {
   rewindSeconds: "Kept for a rewind, seconds",
   maxMsgHeapNum: "Most messages",
   maxMsgSize: "Largest message, bytes",
+  maxQps: "Most sends a second",
+  maxBps: "Most bytes a second",
 };
 const POLICY = { maxReceiveCount: "Give up after receives", maxTimeToLive: "Or give up after seconds" };
 
@@ -22,7 +24,10 @@ const POLICY = { maxReceiveCount: "Give up after receives", maxTimeToLive: "Or g
 function valuesOf(attributes) {
   const policy = JSON.parse(attributes.deadLetterPolicy ?? "{}");
   return Object.fromEntries([
-    ...Object.keys(NUMBERS).map((name) => [name, attributes.unlimited.includes(name) ? "" : `${attributes[name]}`]),
+    ...Object.keys(NUMBERS).map((name) => [
+      name,
+      attributes.unlimited.includes(name) ? "" : `${attributes[name] ?? ""}`,
+    ]),
     ...Object.keys(POLICY).map((name) => [name, `${policy[name] ?? ""}`]),
     ["deadLetterQueueName", attributes.deadLetterTarget ?? ""],
     ["trace", `${attributes.trace}`],

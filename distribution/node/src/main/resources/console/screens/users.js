@@ -59,21 +59,21 @@ function askToRemove({ user }) {
   });
 }
 
-function rolesOf({ roles, administrator }) {
-  const without = administrator ? badge("none given: may do everything", "warn") : "none";
+function rolesOf({ roles, unlimited }) {
+  const without = unlimited ? badge("none given: may do everything", "warn") : "none";
   return roles.length === 0 ? without : html`<div class="row">${roles.map((role) => badge(role))}</div>`;
 }
 
 /** Credentials are one small file, which comes whole. */
-function pageOf({ userList }) {
+function pageOf({ userList }, tenant) {
   const { searchWord = "", offset, limit } = page();
-  const found = userList.filter(({ user, roles }) =>
-    `${user} ${roles}`.toLowerCase().includes(searchWord.toLowerCase()),
-  );
+  const found = userList
+    .filter((user) => user.tenant === tenant)
+    .filter(({ user, roles }) => `${user} ${roles}`.toLowerCase().includes(searchWord.toLowerCase()));
   return { userList: found.slice(offset, offset + limit), totalCount: found.length };
 }
 
-export function Users({ session }) {
+export function Users({ session, tenant }) {
   const { data, error } = useQuery("DescribeUsers");
   const buttons = (row) => html`
     <div class="row end">
@@ -94,6 +94,6 @@ export function Users({ session }) {
     <${Heading} title="Users" about=${about}>
       ${data && html`<button class="primary" onClick=${() => askToAdd(data.hasPermissions)}>New user…</button>`}
     <//>
-    <${List} query=${{ data: data && pageOf(data), error }} list="userList" columns=${columns}
+    <${List} query=${{ data: data && pageOf(data, tenant), error }} list="userList" columns=${columns}
       keyOf=${(row) => row.user} />`;
 }

@@ -130,6 +130,11 @@ public final class Browser implements AutoCloseable {
                 .click());
     }
 
+    public Browser chooseTenant(String name) {
+        return soon(() -> driver.findElement(By.cssSelector("header option[value=" + name + "]"))
+                .click());
+    }
+
     /** Types wherever the focus is. */
     public Browser press(CharSequence... keys) {
         new Actions(driver).sendKeys(keys).perform();

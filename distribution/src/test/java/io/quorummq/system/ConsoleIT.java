@@ -342,6 +342,26 @@ final class ConsoleIT {
     }
 
     @Test
+    void anOperatorChoosesATenantAndATenantSeesItsOwnAlone() throws Exception {
+        var own = new Credential("of-globex", "keyForTests");
+        for (var words : List.of(
+                "tenant create globex",
+                "queue create gadgets --tenant globex",
+                "credential add of-globex --secret-key=keyForTests --tenant globex --role quorummq-admin")) {
+            var done = follower().command(words.split(" "));
+            assertThat(done.exitCode()).as(done.err()).isZero();
+        }
+        logIn(follower(), own).click("Queues").sees("gadgets").seesNo("reminders", "Users");
+        logIn(follower(), OPERATOR).click("Queues").sees("reminders").seesNo("gadgets");
+        browser.chooseTenant("globex")
+                .sees("gadgets")
+                .seesNo("reminders")
+                .click("Users")
+                .sees("of-globex");
+        browser.chooseTenant("default").seesNo("of-globex");
+    }
+
+    @Test
     @Order(Integer.MAX_VALUE)
     void theConsoleOutlivesItsNodeTheLeaderAndTheMajority() throws Exception {
         shop.rest();

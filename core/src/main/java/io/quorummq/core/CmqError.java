@@ -68,6 +68,9 @@ public enum CmqError {
     BATCH_TOO_LARGE(4470, 10300, "total message size exceed 1MB"),
     INTERFACE_FREQUENCY(4480, 10460, "exceed interface frequency limit, please slow down"),
     SUBSCRIPTION_EXISTS(4490, 10470, "subscribtion is already existed"),
+    MESSAGE_ID_INVALID(4490, 10770, "message id is invalid"),
+    OPERATION_NOT_ALLOWED(4490, 10780, "message operation is not allowed"),
+    NO_TRANSACTIONS(4490, 10790, "transaction message is not supported"),
     TOO_MANY_SUBSCRIPTIONS(4500, 10480, "number of subscription has reached the limit"),
     ENDPOINT_HAS_BLANKS(4510, 10570, "url connot contain any blank characters"),
     INTERNAL_ERROR(6000, 10050, "server internal error"),
@@ -86,6 +89,7 @@ public enum CmqError {
             6040,
             10660,
             "it will take some time to release resources of previous queue before you create a new one with the same name, please try later"),
+    CONFIRMATION_FAILED(6040, 10750, "transaction confirmation failed"),
     REWIND_OFF(6050, 10670, "your queue cannot be rewinded"),
     TOO_MANY_INACTIVE(6070, 10690, "too many unacked(inactive) messages or delayed messages"),
     NO_MESSAGE(7000, 10200, "no message");

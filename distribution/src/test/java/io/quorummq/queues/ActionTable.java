@@ -46,6 +46,15 @@ final class ActionTable {
             action("maxMsgSize", Effect.NONE, "queue set QUEUE maxMsgSize=1024"),
             action("msgRetentionSeconds", Effect.NONE, "queue set QUEUE msgRetentionSeconds=1296000"),
             action("rates", Effect.NONE, "queue set QUEUE maxQps=100000", "queue set QUEUE maxBps=100000000"),
+            action(
+                    "half",
+                    Effect.NONE,
+                    done("queue set QUEUE transaction=1"),
+                    done("queue set QUEUE firstQueryInterval=600"),
+                    done("queue set QUEUE maxQueryCount=3"),
+                    done("SendMessage queueName=QUEUE msgBody=half transaction=1"),
+                    refused("ConfirmTransaction queueName=QUEUE msgId=1 state=commit"),
+                    tried("ReceiveTransactionQuery queueName=QUEUE pollingWaitSeconds=0")),
             action("rewindSeconds", Effect.NONE, "queue set QUEUE rewindSeconds=60"),
             action(
                     "trace",

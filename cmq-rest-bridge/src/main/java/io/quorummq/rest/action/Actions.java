@@ -22,9 +22,11 @@ import io.quorummq.rest.action.management.RemoveQueue;
 import io.quorummq.rest.action.message.BatchDeleteMessage;
 import io.quorummq.rest.action.message.BatchReceiveMessage;
 import io.quorummq.rest.action.message.BatchSendMessage;
+import io.quorummq.rest.action.message.ConfirmTransaction;
 import io.quorummq.rest.action.message.DeleteMessage;
 import io.quorummq.rest.action.message.QueryMessageTrace;
 import io.quorummq.rest.action.message.ReceiveMessage;
+import io.quorummq.rest.action.message.ReceiveTransactionQuery;
 import io.quorummq.rest.action.message.SendMessage;
 import io.quorummq.rest.action.queue.ClearQueue;
 import io.quorummq.rest.action.queue.CreateQueue;
@@ -84,6 +86,8 @@ public final class Actions {
                 new BatchReceiveMessage(),
                 new DeleteMessage(),
                 new BatchDeleteMessage(),
+                new ConfirmTransaction(),
+                new ReceiveTransactionQuery(),
                 new QueryMessageTrace(),
                 new CreateTopic(),
                 new ListTopic(),

@@ -15,6 +15,7 @@ import io.quorummq.core.artemis.consumer.BrowserRules;
 import io.quorummq.core.artemis.consumer.Refusals;
 import io.quorummq.core.artemis.deadletter.PagedDeadLetters;
 import io.quorummq.core.artemis.delay.DelayEngine;
+import io.quorummq.core.artemis.half.HalfEngine;
 import io.quorummq.core.artemis.management.ManagementEngine;
 import io.quorummq.core.artemis.message.BodySize;
 import io.quorummq.core.artemis.part.EnginePart;
@@ -115,6 +116,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
                 topics,
                 new PushQueues(server, context, settings.pushedBytesMax(), settings.ageScan()),
                 new PagedDeadLetters(server),
+                new HalfEngine(server, context, settings.sendLimits(), server.answers()),
                 new ManagementEngine(
                         server,
                         context,

@@ -86,7 +86,11 @@ public enum Attribute {
         }
     },
     MAX_REQUESTS("maxQps", 1, 1_000_000_000, QueueAttributes.NO_LIMIT),
-    MAX_BYTES("maxBps", 1, 2_000_000_000, QueueAttributes.NO_LIMIT);
+    MAX_BYTES("maxBps", 1, 2_000_000_000, QueueAttributes.NO_LIMIT),
+    /** 1: it takes half messages. */
+    TRANSACTION("transaction", 0, 1, 0),
+    FIRST_QUERY_INTERVAL("firstQueryInterval", 1, 86_400, 5),
+    MAX_QUERY_COUNT("maxQueryCount", 1, 1000, 15);
 
     private static final long ALWAYS_SET = -1;
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.queue;
 
+import io.quorummq.core.CmqError;
 import io.quorummq.core.Permission;
 import io.quorummq.core.management.Inventory;
 import io.quorummq.core.management.Management;
@@ -150,4 +151,9 @@ public interface Broker {
      * or expired, in the order given.
      */
     CompletionStage<List<ReceiptHandle>> deleteLeased(QueueRecord queue, List<ReceiptHandle> handles);
+
+    /** Those of this queue. */
+    default HalfMessages halfMessages(QueueRecord queue) {
+        throw CmqError.NO_TRANSACTIONS.because("queueName", queue.name());
+    }
 }

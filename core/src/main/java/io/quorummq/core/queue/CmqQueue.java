@@ -14,6 +14,7 @@ import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -122,6 +123,32 @@ public final class CmqQueue {
     public CompletionStage<List<MessageId>> sendOnce(List<NewMessage> messages, DeduplicationId id) {
         check(messages);
         return broker.sendOnce(queue, messages, id);
+    }
+
+    /** As {@link #send}, as half messages; refuses with 4490/10790 where the queue takes none. */
+    public CompletionStage<List<MessageId>> prepare(
+            List<NewMessage> messages, String account, OptionalLong firstQuerySeconds) {
+        check(messages);
+        if (!takesHalfMessages()) {
+            throw CmqError.NO_TRANSACTIONS.because("queueName", queue.name(), "a queue with transaction=1");
+        }
+        var seconds = firstQuerySeconds.orElse(Attribute.FIRST_QUERY_INTERVAL.of(queue.attributes()));
+        return broker.halfMessages(queue).prepare(messages, account, Duration.ofSeconds(seconds));
+    }
+
+    private boolean takesHalfMessages() {
+        return Attribute.TRANSACTION.of(queue.attributes()) == 1;
+    }
+
+    /** To decide them, which who may send may do. */
+    public HalfMessages halfMessages() {
+        queues.require(broker, Permission.SEND, queue.name());
+        return broker.halfMessages(queue);
+    }
+
+    /** How many are undecided, if the queue takes any. */
+    public OptionalLong halfMessageCount() {
+        return takesHalfMessages() ? OptionalLong.of(broker.halfMessages(queue).count()) : OptionalLong.empty();
     }
 
     private void check(List<NewMessage> messages) {

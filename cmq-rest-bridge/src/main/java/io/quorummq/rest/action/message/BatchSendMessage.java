@@ -20,7 +20,7 @@ public final class BatchSendMessage implements QueueAction {
         var messages = params.array("msgBody", queue.limits().batchMessages()).stream()
                 .map(body -> new NewMessage(body, delay))
                 .toList();
-        return MessageParams.send(queue, messages, params)
+        return MessageParams.send(queue, messages, params, caller)
                 .thenApply(ids -> Reply.of(
                         "msgList",
                         ids.stream().map(id -> Map.of("msgId", id.toString())).toList()));

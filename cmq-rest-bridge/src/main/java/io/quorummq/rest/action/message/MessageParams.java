@@ -18,7 +18,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /** Messages and handles as parameters of a request and as members of an answer. */
 final class MessageParams {
@@ -37,8 +39,18 @@ final class MessageParams {
     }
 
     /** Sends; once under the same {@code deduplicationId}, if the caller gave one. */
-    static CompletionStage<List<MessageId>> send(CmqQueue queue, List<NewMessage> messages, Params params) {
+    static CompletionStage<List<MessageId>> send(
+            CmqQueue queue, List<NewMessage> messages, Params params, Caller caller) {
         var id = deduplicationId(params);
+        if (params.flag("transaction").orElse(0) == 1) {
+            if (id.isPresent()) {
+                throw CmqError.PARAMETERS_ERROR.because(
+                        DEDUPLICATION_ID, id.get().value(), "either this or transaction");
+            }
+            var first = Attribute.FIRST_QUERY_INTERVAL;
+            return queue.prepare(
+                    messages, caller.account(), params.within(first.parameter(), first.min(), first.max()));
+        }
         return id.isPresent() ? queue.sendOnce(messages, id.get()) : queue.send(messages);
     }
 
@@ -75,6 +87,12 @@ final class MessageParams {
 
     /** Receives for a caller who may wait; refuses with 7000/10200 when nothing came. */
     static CompletionStage<List<Delivery>> receive(CmqQueue queue, int most, Params params, Caller caller) {
+        return poll(queue, params, caller, wait -> queue.receive(most, wait));
+    }
+
+    /** The same for whatever else callers wait for. */
+    static <T> CompletionStage<List<T>> poll(
+            CmqQueue queue, Params params, Caller caller, Function<Duration, CompletableFuture<List<T>>> take) {
         var given = params.integer(Attribute.POLLING_WAIT.parameter());
         if (given.isPresent()
                 && (given.getAsInt() < Attribute.POLLING_WAIT.min()
@@ -86,7 +104,7 @@ final class MessageParams {
         }
         var whole = given.isPresent() ? Duration.ofSeconds(given.getAsInt()) : queue.pollingWait();
         var wait = whole.compareTo(caller.waited()) > 0 ? whole.minus(caller.waited()) : Duration.ZERO;
-        var received = queue.receive(most, wait);
+        var received = take.apply(wait);
         if (!received.isDone() && !wait.isZero()) {
             caller.waitsFor(received, wait);
         }

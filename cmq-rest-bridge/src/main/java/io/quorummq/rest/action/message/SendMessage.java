@@ -17,7 +17,7 @@ public final class SendMessage implements QueueAction {
     @Override
     public CompletionStage<Reply> perform(CmqQueue queue, Params params, Caller caller) {
         var message = new NewMessage(params.messageBody(), MessageParams.delay(params));
-        return MessageParams.send(queue, List.of(message), params)
+        return MessageParams.send(queue, List.of(message), params, caller)
                 .thenApply(ids -> Reply.of("msgId", ids.get(0).toString()));
     }
 

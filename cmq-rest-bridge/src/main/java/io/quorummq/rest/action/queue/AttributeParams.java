@@ -26,7 +26,7 @@ public final class AttributeParams {
                 changes = changes.without(attribute);
                 continue;
             }
-            var value = attribute == Attribute.TRACE
+            var value = attribute == Attribute.TRACE || attribute == Attribute.TRANSACTION
                     ? params.flag(attribute.parameter())
                     : params.integer(attribute.parameter());
             if (value.isPresent()) {

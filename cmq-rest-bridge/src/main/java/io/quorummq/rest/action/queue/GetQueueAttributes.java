@@ -40,6 +40,7 @@ public final class GetQueueAttributes implements Action {
         DeadLetterMembers.add(counts.deadLetter(), queue, members);
         members.put("Bps", members.getOrDefault(Attribute.MAX_BYTES.parameter(), BYTES_PER_SECOND));
         members.put("qps", members.getOrDefault(Attribute.MAX_REQUESTS.parameter(), REQUESTS_PER_SECOND));
+        queue.halfMessageCount().ifPresent(count -> members.put("halfMsgNum", count));
         members.put("createUin", 0);
         members.put("tags", List.of());
         return CompletableFuture.completedStage(Reply.of(members));

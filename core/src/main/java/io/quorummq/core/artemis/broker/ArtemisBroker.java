@@ -9,6 +9,7 @@ import io.quorummq.core.artemis.catalog.QueueRecords;
 import io.quorummq.core.artemis.catalog.Spellings;
 import io.quorummq.core.artemis.commit.HeldAnswers;
 import io.quorummq.core.artemis.commit.RepeatedSends;
+import io.quorummq.core.artemis.half.HalfEngine;
 import io.quorummq.core.artemis.management.ManagementEngine;
 import io.quorummq.core.artemis.message.MessageMapper;
 import io.quorummq.core.artemis.part.QueueAddress;
@@ -34,6 +35,7 @@ import io.quorummq.core.message.NewMessage;
 import io.quorummq.core.message.QueueName;
 import io.quorummq.core.message.ReceiptHandle;
 import io.quorummq.core.queue.Broker;
+import io.quorummq.core.queue.HalfMessages;
 import io.quorummq.core.queue.OtherQueue;
 import io.quorummq.core.queue.QueueAttributes;
 import io.quorummq.core.queue.QueueCounts;
@@ -291,6 +293,11 @@ public final class ArtemisBroker implements Broker {
                 oldest,
                 TimeReport.next(gate),
                 first.flatMap(MessageMapper::deadLetter));
+    }
+
+    @Override
+    public HalfMessages halfMessages(QueueRecord queue) {
+        return context.part(HalfEngine.class).of(gate(queue.name()));
     }
 
     @Override

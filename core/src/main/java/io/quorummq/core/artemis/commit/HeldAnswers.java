@@ -25,7 +25,7 @@ public final class HeldAnswers {
     }
 
     /** What this thread answers from now on waits until this is done, and fails if it fails or the store does. */
-    void until(CompletableFuture<Void> durable) {
+    public void until(CompletableFuture<Void> durable) {
         if (durable.isDone() && !durable.isCompletedExceptionally()) {
             return;
         }

@@ -72,7 +72,8 @@ public final class SenderRules implements ActiveMQServerMessagePlugin {
         }
     }
 
-    private void check(ServerSession session, Message message, SimpleString address) throws ActiveMQException {
+    /** Refuses the message, or makes it what is stored. */
+    public void check(ServerSession session, Message message, SimpleString address) throws ActiveMQException {
         refuseWhenDiskIsFull(address);
         var internal = InternalQueues.of(
                 CompositeAddress.isFullyQualified(address) ? CompositeAddress.extractQueueName(address) : address);

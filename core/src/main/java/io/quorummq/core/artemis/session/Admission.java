@@ -3,6 +3,8 @@ package io.quorummq.core.artemis.session;
 
 import io.quorummq.core.CmqException;
 import io.quorummq.core.artemis.amqp.TenantPrefixes;
+import io.quorummq.core.artemis.half.HalfEngine;
+import io.quorummq.core.artemis.half.JmsHalves;
 import io.quorummq.core.artemis.message.MessageMapper;
 import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.queue.GateQueue;
@@ -42,6 +44,10 @@ public final class Admission {
 
     TenantEngine tenants() {
         return context.part(TenantEngine.class);
+    }
+
+    JmsHalves halves() {
+        return context.part(HalfEngine.class).jms();
     }
 
     CredentialSecurityManager security() {

@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.session;
 
 import io.quorummq.core.CmqException;
+import io.quorummq.core.artemis.half.JmsHalves;
 import io.quorummq.core.artemis.send.Refusal;
 import io.quorummq.core.artemis.tenant.Owners;
 import io.quorummq.core.thread.Calls;
@@ -299,6 +300,10 @@ public final class TenantSession extends ServerSessionImpl {
         try {
             var queue = admission.queueAt(own);
             admission.admit(own, queue, message);
+            if (queue != null && routing != RoutingType.MULTICAST && JmsHalves.isStep(queue, message)) {
+                admission.halves().perform(this, queue, message, tx != null && !autoCommitSends);
+                return RoutingStatus.OK;
+            }
         } catch (CmqException tooMuch) {
             throw refused(tx, new Refusal(tooMuch.message()));
         }

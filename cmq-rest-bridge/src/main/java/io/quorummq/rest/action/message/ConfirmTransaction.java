@@ -1,0 +1,28 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.rest.action.message;
+
+import io.quorummq.core.message.MessageId;
+import io.quorummq.core.queue.CmqQueue;
+import io.quorummq.core.tenant.Traffic;
+import io.quorummq.rest.action.Caller;
+import io.quorummq.rest.action.Params;
+import io.quorummq.rest.action.QueueAction;
+import io.quorummq.rest.action.Reply;
+import java.util.concurrent.CompletionStage;
+
+/** Commits a half message or rolls it back; CMQ has this over TCP alone. */
+public final class ConfirmTransaction implements QueueAction {
+    @Override
+    public CompletionStage<Reply> perform(CmqQueue queue, Params params, Caller caller) {
+        params.required("state");
+        var commits = params.oneOf("state", "commit", "rollback").equals("commit");
+        return queue.halfMessages()
+                .confirm(new MessageId(params.requiredLong("msgId")), commits)
+                .thenApply(done -> Reply.done());
+    }
+
+    @Override
+    public Traffic traffic() {
+        return Traffic.SETTLE;
+    }
+}

@@ -1,0 +1,41 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.rest.action.message;
+
+import io.quorummq.core.queue.CmqQueue;
+import io.quorummq.core.tenant.Traffic;
+import io.quorummq.rest.action.Caller;
+import io.quorummq.rest.action.Params;
+import io.quorummq.rest.action.QueueAction;
+import io.quorummq.rest.action.Reply;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/** Tells a sender which of its half messages it is asked about, waiting for the first if asked to; CMQ has this over TCP alone. */
+public final class ReceiveTransactionQuery implements QueueAction {
+    @Override
+    public CompletionStage<Reply> perform(CmqQueue queue, Params params, Caller caller) {
+        var halves = queue.halfMessages();
+        return MessageParams.poll(
+                        queue,
+                        params,
+                        caller,
+                        wait -> halves.queries(caller.account(), queue.limits().batchMessages(), wait))
+                .thenApply(queries -> Reply.of(
+                        "queryList",
+                        queries.stream()
+                                .map(query -> Map.of("msgId", query.id().toString(), "queryCount", query.count()))
+                                .toList()));
+    }
+
+    @Override
+    public Optional<Duration> pollingTime(Params params) {
+        return Optional.of(MessageParams.pollingTime(params));
+    }
+
+    @Override
+    public Traffic traffic() {
+        return Traffic.RECEIVE;
+    }
+}

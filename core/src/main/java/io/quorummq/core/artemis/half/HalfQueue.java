@@ -1,0 +1,345 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.half;
+
+import io.quorummq.core.CmqError;
+import io.quorummq.core.CmqException;
+import io.quorummq.core.artemis.message.MessageMapper;
+import io.quorummq.core.artemis.queue.GateQueue;
+import io.quorummq.core.artemis.send.CommittedSends;
+import io.quorummq.core.artemis.send.Room;
+import io.quorummq.core.artemis.storage.EnginePagingStore;
+import io.quorummq.core.artemis.storage.Operation;
+import io.quorummq.core.message.MessageId;
+import io.quorummq.core.message.NewMessage;
+import io.quorummq.core.queue.Attribute;
+import io.quorummq.core.queue.HalfMessages;
+import io.quorummq.core.queue.QueueAttributes;
+import io.quorummq.core.queue.QueueRecord;
+import io.quorummq.core.queue.SendRules;
+import io.quorummq.core.thread.Calls;
+import io.quorummq.core.thread.Unattended;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.activemq.artemis.api.core.ActiveMQAddressFullException;
+import org.apache.activemq.artemis.api.core.ActiveMQNonExistentQueueException;
+import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.api.core.RoutingType;
+import org.apache.activemq.artemis.core.persistence.impl.journal.LargeServerMessageImpl;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.Queue;
+import org.apache.activemq.artemis.core.server.impl.RoutingContextImpl;
+import org.apache.activemq.artemis.core.transaction.Transaction;
+import org.apache.activemq.artemis.core.transaction.impl.TransactionImpl;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The half messages of one queue. A commit stores the message and deletes the record in one transaction, so that it happens once. */
+final class HalfQueue implements HalfMessages {
+    private static final Logger LOG = LoggerFactory.getLogger(HalfQueue.class);
+    private static final int AT_A_LOOK_MAX = 1000;
+
+    private final ActiveMQServer server;
+    private final GateQueue queue;
+    private final Room room;
+    private final HalfMemory memory;
+    private final InstantSource clock;
+    private final HalfJournal journal;
+    private final CheckBacks checkBacks = new CheckBacks(() -> attribute(Attribute.MAX_QUERY_COUNT));
+
+    /** Also those whose decision is not durable yet. */
+    private final Map<Long, HalfMessage> byId = new ConcurrentHashMap<>();
+
+    private final Map<HalfMessage.Sender, HalfMessage> byName = new ConcurrentHashMap<>();
+    private final Map<CompletableFuture<List<Query>>, Poll> polls = new ConcurrentHashMap<>();
+
+    private record Poll(HalfMessage.Sender listener, int max, long endNanos) {}
+
+    private interface Write {
+        void in(Transaction tx) throws Exception;
+    }
+
+    HalfQueue(ActiveMQServer server, GateQueue queue, Room room, HalfMemory memory, InstantSource clock) {
+        this.server = server;
+        this.queue = queue;
+        this.room = room;
+        this.memory = memory;
+        this.clock = clock;
+        this.journal = new HalfJournal(server.getStorageManager());
+    }
+
+    long attribute(Attribute attribute) {
+        return attribute.of(queue.rules().record().map(QueueRecord::attributes).orElse(QueueAttributes.UNSET));
+    }
+
+    @Override
+    public CompletionStage<List<MessageId>> prepare(List<NewMessage> messages, String account, Duration firstQuery) {
+        requireRoom(messages.size(), false);
+        Room.admit(queue, messages);
+        var halves = new ArrayList<HalfMessage>();
+        for (var message : messages) {
+            var id = server.getStorageManager().generateID();
+            var stored = MessageMapper.stored(
+                    new NewMessage(message.body(), Duration.ZERO),
+                    id,
+                    new MessageId(id),
+                    queue.getAddress(),
+                    clock.millis());
+            halves.add(new HalfMessage(
+                    id,
+                    queue.getID(),
+                    HalfMessage.Sender.ofCmq(account),
+                    firstQuery.toMillis(),
+                    message.delay().toMillis(),
+                    HalfJournal.encode(stored)));
+        }
+        return store(halves);
+    }
+
+    /** Of a sender that names its messages: one that it sends again while the first is undecided is stored once. */
+    synchronized CompletableFuture<?> prepare(Message message, HalfMessage.Sender sender) {
+        var first = byName.get(sender.name());
+        if (first != null && first.decision == null) {
+            return write(first, tx -> journal.asked(tx, first));
+        }
+        var interval = Duration.ofSeconds(attribute(Attribute.FIRST_QUERY_INTERVAL));
+        return store(List.of(new HalfMessage(
+                server.getStorageManager().generateID(),
+                queue.getID(),
+                sender,
+                interval.toMillis(),
+                0,
+                HalfJournal.encode(message))));
+    }
+
+    private synchronized CompletableFuture<List<MessageId>> store(List<HalfMessage> halves) {
+        memory.requireRoom(queue.rules().tenant().name());
+        var stored = write(halves.stream().map(half -> new MessageId(half.id)).toList(), tx -> {
+            CommittedSends.requireOpen(queue);
+            for (var half : halves) {
+                half.nextQuery = clock.millis() + half.intervalMillis;
+                journal.add(tx, half);
+            }
+        });
+        halves.forEach(this::add);
+        return stored;
+    }
+
+    /** One that is in the journal. */
+    synchronized void add(HalfMessage half) {
+        byId.put(half.id, half);
+        if (!half.sender.key().isEmpty()) {
+            byName.put(half.sender.name(), half);
+        }
+        checkBacks.add(half);
+        memory.add(queue.rules().tenant().name(), half.bytes());
+    }
+
+    @Override
+    public synchronized CompletionStage<Void> confirm(MessageId id, boolean commits) {
+        var half = byId.get(id.value());
+        if (half != null && half.decision == null) {
+            return decide(half, commits).thenAccept(committed -> {});
+        }
+        var earlier = half == null || half.decision == null ? CompletableFuture.completedFuture(false) : half.decision;
+        return earlier.thenAccept(decided -> {
+            throw undecidable("msgId", id);
+        });
+    }
+
+    /** Refuses by throwing alone: a sender of JMS hears nothing else. */
+    synchronized CompletableFuture<?> confirm(HalfMessage.Sender name, boolean commits) {
+        var half = byName.get(name);
+        if (half == null) {
+            throw undecidable(JmsHalves.ID, name.key());
+        }
+        if (half.decision != null) {
+            throw CmqError.OPERATION_NOT_ALLOWED.because(JmsHalves.ID, name.key(), "one that is not being decided");
+        }
+        return decide(half, commits);
+    }
+
+    private static CmqException undecidable(String parameter, Object value) {
+        return CmqError.MESSAGE_ID_INVALID.because(parameter, value, "a half message that is not decided yet");
+    }
+
+    private CompletableFuture<Boolean> decide(HalfMessage half, boolean commits) {
+        var decision = write(commits, tx -> {
+                    if (commits) {
+                        enqueue(half, tx);
+                    }
+                    journal.delete(tx, half);
+                })
+                .thenApply(committed -> {
+                    byId.remove(half.id);
+                    byName.remove(half.sender.name(), half);
+                    memory.add(queue.rules().tenant().name(), -half.bytes());
+                    return committed;
+                });
+        half.decision = decision;
+        checkBacks.remove(half);
+        return decision;
+    }
+
+    private void enqueue(HalfMessage half, Transaction tx) throws Exception {
+        var message = journal.decode(half);
+        var id = server.getStorageManager().generateID();
+        message.setMessageID(id);
+        message.setAddress(queue.getAddress());
+        MessageMapper.show(message, id, new MessageId(half.id));
+        MessageMapper.stamp(message, clock.millis());
+        if (half.delayMillis > 0) {
+            message.setScheduledDeliveryTime(clock.millis() + half.delayMillis);
+        }
+        message.reencode();
+        try {
+            requireRoom(1, MessageMapper.dueMillis(message) > clock.millis());
+            var toQueue = new RoutingContextImpl(tx)
+                    .setRoutingType(RoutingType.ANYCAST)
+                    .setDuplicateDetection(false);
+            server.getPostOffice()
+                    .route(
+                            LargeServerMessageImpl.checkLargeMessage(message, server.getStorageManager()),
+                            toQueue,
+                            false);
+        } catch (CmqException | ActiveMQAddressFullException full) {
+            throw CmqError.CONFIRMATION_FAILED.naming(String.valueOf(full.getMessage()));
+        }
+        CommittedSends.requireOpen(queue);
+    }
+
+    private void requireRoom(int messages, boolean areDelayed) {
+        room.check(queue, SendRules.of(queue.rules().record().orElseThrow()), messages, areDelayed);
+        if (queue.getPagingStore() instanceof EnginePagingStore pages && pages.drops()) {
+            throw CmqError.TOO_MANY_MESSAGES.because("queueName", queue.getName());
+        }
+    }
+
+    @Override
+    public CompletableFuture<List<Query>> queries(String account, int max, Duration wait) {
+        return queue.rules().tenant().waiting(wait, () -> {
+            var answer = new CompletableFuture<List<Query>>();
+            var poll = new Poll(HalfMessage.Sender.ofCmq(account), max, System.nanoTime() + wait.toNanos());
+            polls.put(answer, poll);
+            serve(answer, poll);
+            return answer;
+        });
+    }
+
+    private synchronized void serve(CompletableFuture<List<Query>> answer, Poll poll) {
+        if (polls.remove(answer) == null || answer.isDone()) {
+            return;
+        }
+        var due = checkBacks.ask(poll.listener, poll.max, clock.millis());
+        if (due.isEmpty() && poll.endNanos - System.nanoTime() > 0) {
+            polls.put(answer, poll);
+            return;
+        }
+        var queries = due.stream()
+                .map(half -> new Query(new MessageId(half.id), half.queries))
+                .toList();
+        var counted = new Calls(Runnable::run)
+                .call(() -> write(queries, tx -> {
+                    for (var half : due) {
+                        journal.asked(tx, half);
+                    }
+                }))
+                .thenCompose(durable -> durable);
+        // off this lock: whoever is answered may go on to another queue
+        Unattended.whenDone(
+                counted.whenCompleteAsync((asked, failure) -> {}, queue.getExecutor()), (asked, failure) -> {
+                    if (failure == null) {
+                        answer.complete(asked);
+                    } else {
+                        answer.completeExceptionally(failure);
+                    }
+                });
+    }
+
+    /** Asks what is due, and rolls back what nobody answers for. */
+    synchronized void look() {
+        Map.copyOf(polls).forEach(this::serve);
+        for (var listener : checkBacks.listeners()) {
+            var replies = listener.replyTo().isEmpty() ? null : server.locateQueue(listener.replyTo());
+            if (replies != null && replies.getName().equals(replies.getAddress()) && replies.getConsumerCount() > 0) {
+                askAt(replies, checkBacks.ask(listener, AT_A_LOOK_MAX, clock.millis()));
+            }
+        }
+        var givenUp = checkBacks.givenUp(AT_A_LOOK_MAX, clock.millis());
+        if (!givenUp.isEmpty()) {
+            LOG.warn(
+                    "Queue {}: {} half messages are rolled back, since their senders did not answer; the first is {} of {}",
+                    queue.getName(),
+                    givenUp.size(),
+                    givenUp.get(0).id,
+                    givenUp.get(0).sender.account());
+            givenUp.forEach(this::rollBack);
+        }
+    }
+
+    private void askAt(Queue replies, List<HalfMessage> due) {
+        if (due.isEmpty()) {
+            return;
+        }
+        var asked = write(due, tx -> {
+            for (var half : due) {
+                journal.asked(tx, half);
+                server.getPostOffice()
+                        .route(
+                                JmsHalves.query(
+                                                half,
+                                                queue,
+                                                server.getStorageManager().generateID())
+                                        .setAddress(replies.getAddress()),
+                                new RoutingContextImpl(tx).setRoutingType(RoutingType.ANYCAST),
+                                false);
+            }
+        });
+        Unattended.logFailure(asked, "questions to " + replies.getName());
+    }
+
+    private void rollBack(HalfMessage half) {
+        Unattended.logFailure(decide(half, false), "roll-back of half message " + half.id);
+    }
+
+    /** The queue is gone. */
+    synchronized void delete() {
+        byId.values().stream().filter(half -> half.decision == null).toList().forEach(this::rollBack);
+    }
+
+    /** Those who wait for questions get none from here. */
+    void endPolls(RuntimeException reason) {
+        polls.keySet().forEach(answer -> answer.completeExceptionally(reason));
+    }
+
+    @Override
+    public long count() {
+        return byId.size();
+    }
+
+    /** All or nothing; completes with the result when that is durable. */
+    private <T> CompletableFuture<T> write(T result, Write write) {
+        try (var operation = new Operation(server)) {
+            var tx = new TransactionImpl(server.getStorageManager());
+            try {
+                write.in(tx);
+            } catch (Exception e) {
+                tx.rollback();
+                throw e;
+            }
+            tx.commit();
+            return operation.whenDurable(result);
+        } catch (ActiveMQNonExistentQueueException deleted) {
+            throw CmqError.QUEUE_NOT_FOUND.because("queueName", queue.getName());
+        } catch (RuntimeException e) {
+            throw e;
+        } catch (Exception e) {
+            throw new IllegalStateException("half messages of queue " + queue.getName() + " cannot be written", e);
+        }
+    }
+}

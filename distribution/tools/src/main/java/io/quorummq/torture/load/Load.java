@@ -115,7 +115,13 @@ public final class Load implements AutoCloseable {
         }
     }
 
-    private void sendToQueues() {
+    private void sendToQueues() throws Exception {
+        if (queues.allowHalfMessages()) {
+            var name = "half." + names.run();
+            senders.start(
+                    name,
+                    new HalfSender(name, clients.caller(), settings.bodyLength(), pace, senders, witness, random()));
+        }
         var delayed = new Mix(0, 20, 0, 8, settings.delaySecondsMin(), settings.delaySecondsMax());
         for (var protocol : Protocol.values()) {
             for (int n = 1; n <= settings.sendersPerProtocol(); n++) {

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.torture.load;
 
+import io.quorummq.cmqclient.CmqRefusal;
+import io.quorummq.core.CmqError;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -47,6 +49,19 @@ final class Queues {
         for (var queue : ALL) {
             caller.make(cmq -> cmq.createQueue(queue, attributes));
         }
+    }
+
+    /** Answers whether the shared queue takes them: not while nodes of the first release are in the cluster. */
+    boolean allowHalfMessages() throws Exception {
+        try {
+            caller.make(cmq -> cmq.setQueueAttributes(
+                    SHARED, Map.of("transaction", "1", "firstQueryInterval", "1", "maxQueryCount", "1000")));
+        } catch (CmqRefusal refusal) {
+            if (refusal.moduleCode() != CmqError.PARAMETERS_ERROR.moduleCode()) {
+                throw refusal;
+            }
+        }
+        return caller.call(cmq -> cmq.queueAttributes(SHARED)).members().containsKey("transaction");
     }
 
     /** What each queue counts, visible, received or delayed; without those that count none. */

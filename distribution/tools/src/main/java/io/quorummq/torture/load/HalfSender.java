@@ -1,0 +1,137 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.torture.load;
+
+import io.quorummq.cmqclient.CmqRefusal;
+import io.quorummq.cmqclient.CmqReply;
+import io.quorummq.cmqclient.Row;
+import io.quorummq.core.CmqError;
+import io.quorummq.torture.history.Body;
+import io.quorummq.torture.history.Sent;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.random.RandomGenerator;
+
+/** Sends half messages and commits most of them: at once, or when it is asked. What it never heard the id of, it rolls back. */
+final class HalfSender implements Workers.Work {
+    private static final int ROLLED_BACK_PERCENT = 25;
+    private static final int LEFT_PERCENT = 30;
+    private static final long PAUSE_AFTER_FAILURE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private final String producer;
+    private final CmqCaller caller;
+    private final int bodyLength;
+    private final Pace pace;
+    private final Workers workers;
+    private final Witness witness;
+    private final RandomGenerator random;
+
+    /** The names of those that are to be committed, by their ids. */
+    private final Map<String, String> toCommit = new HashMap<>();
+
+    private int sequence;
+
+    HalfSender(
+            String producer,
+            CmqCaller caller,
+            int bodyLength,
+            Pace pace,
+            Workers workers,
+            Witness witness,
+            RandomGenerator random) {
+        this.producer = producer;
+        this.caller = caller;
+        this.bodyLength = bodyLength;
+        this.pace = pace;
+        this.workers = workers;
+        this.witness = witness;
+        this.random = random;
+    }
+
+    @Override
+    public void run() throws InterruptedException {
+        while (workers.pause(pace.turn(1))) {
+            try {
+                send();
+                answerQueries();
+            } catch (InterruptedException e) {
+                throw e;
+            } catch (Exception e) {
+                witness.failed(producer + " half message", e);
+                workers.pause(PAUSE_AFTER_FAILURE_NANOS);
+            }
+        }
+        // also those that nobody asked about: if they were lost, that shows now
+        for (var left : Map.copyOf(toCommit).entrySet()) {
+            try {
+                confirm(left.getKey());
+            } catch (InterruptedException e) {
+                throw e;
+            } catch (Exception e) {
+                witness.history().failed(left.getValue());
+            }
+        }
+    }
+
+    private void send() throws Exception {
+        var plain = Sent.plain(producer, sequence++);
+        var sent = plain.in(plain.name()).unrepeated();
+        witness.history().sending(sent);
+        var commits = false;
+        String id;
+        try {
+            id = call("SendMessage", Map.of("msgBody", Body.of(sent.name(), bodyLength), "transaction", "1"))
+                    .text("msgId");
+            commits = random.nextInt(100) >= ROLLED_BACK_PERCENT;
+        } finally {
+            if (!commits) {
+                witness.history().withdrawn(sent.name());
+            }
+        }
+        if (commits) {
+            toCommit.put(id, sent.name());
+        }
+        if (random.nextInt(100) >= LEFT_PERCENT) {
+            confirm(id);
+        }
+    }
+
+    private void answerQueries() throws Exception {
+        try {
+            for (var query : new Row(call("ReceiveTransactionQuery", Map.of("pollingWaitSeconds", "0"))
+                            .members())
+                    .rows("queryList")) {
+                confirm(query.text("msgId"));
+            }
+        } catch (CmqRefusal refusal) {
+            if (refusal.code() != CmqError.NO_MESSAGE.code()) {
+                throw refusal;
+            }
+        }
+    }
+
+    /** One that is not known any more was decided by an earlier call whose answer got lost, and counts as that says. */
+    private void confirm(String id) throws Exception {
+        var name = toCommit.get(id);
+        if (name != null) {
+            witness.history().committing(name);
+        }
+        try {
+            call("ConfirmTransaction", Map.of("msgId", id, "state", name == null ? "rollback" : "commit"));
+        } catch (CmqRefusal refusal) {
+            if (refusal.code() != CmqError.MESSAGE_ID_INVALID.code()) {
+                throw refusal;
+            }
+        }
+        if (name != null) {
+            toCommit.remove(id);
+            witness.history().acknowledged(name);
+        }
+    }
+
+    private CmqReply call(String action, Map<String, String> parameters) throws Exception {
+        var all = new HashMap<>(parameters);
+        all.put("queueName", Queues.SHARED);
+        return caller.call(cmq -> cmq.call(action, all));
+    }
+}

@@ -3,6 +3,7 @@ package io.quorummq.rest.http;
 
 import io.quorummq.core.credential.Credentials;
 import io.quorummq.rest.request.Requests;
+import io.quorummq.rest.tcp.TcpLogins;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.channels.UnresolvedAddressException;
@@ -10,7 +11,9 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.eclipse.jetty.server.ConnectionFactory;
+import org.eclipse.jetty.server.DetectorConnectionFactory;
 import org.eclipse.jetty.server.HttpConfiguration;
 import org.eclipse.jetty.server.HttpConnectionFactory;
 import org.eclipse.jetty.server.NetworkConnectionLimit;
@@ -34,6 +37,7 @@ public final class CmqHttpServer implements AutoCloseable {
     private final RestSettings settings;
     private final Requests requests;
     private final Server server;
+    private final Supplier<TcpConnections> tcp;
     private final List<CmqConnector> connectors = new ArrayList<>();
 
     /**
@@ -44,11 +48,14 @@ public final class CmqHttpServer implements AutoCloseable {
         this.settings = settings;
         this.requests = requests;
         // each endpoint keeps one to accept and one to select
-        this.server = new Server(
-                new HttpThreads(settings.maxThreads() + 2 * settings.endpoints().size()));
+        this.server = new Server(new HttpThreads(settings.maxThreads()
+                + 2 * (settings.endpoints().size() + (settings.tcpPort().isPresent() ? 1 : 0))));
+        var logins = new TcpLogins(credentials, clock);
+        var bounds = new TcpConnection.Bounds(settings);
+        this.tcp = () -> new TcpConnections(requests, logins, bounds);
         var answers = new JsonAnswers(settings.gatewayErrors());
         var authentication = new Authentication(credentials, clock, settings.timestampWindow());
-        var resources = new JerseyResources(new CmqResource(requests, authentication, answers));
+        var resources = new JerseyResources(new CmqResource(requests, authentication, answers, settings.tcpPort()));
         server.setHandler(new ApiHandler(resources, requests, answers, settings, server.getScheduler()));
         server.setErrorHandler(new BareErrors());
     }
@@ -62,14 +69,11 @@ public final class CmqHttpServer implements AutoCloseable {
     public void start() {
         try {
             for (var endpoint : settings.endpoints()) {
-                var connector = new CmqConnector(
-                        server, endpoint, settings.requestTimeout().toMillis(), protocols(endpoint));
-                connector.setIdleTimeout(settings.idleTimeout().toMillis());
-                connector.setAcceptQueueSize(ACCEPT_QUEUE);
-                connectors.add(connector);
-                open(connector);
-                server.addConnector(connector);
+                listen(endpoint, protocols(endpoint));
             }
+            settings.tcpPort()
+                    .ifPresent(port -> listen(
+                            new Endpoint(false, settings.endpoints().get(0).host(), port), tcp.get()));
             var limit = new NetworkConnectionLimit(settings.maxConnections(), server);
             server.addBean(limit);
             server.start();
@@ -82,9 +86,20 @@ public final class CmqHttpServer implements AutoCloseable {
         }
     }
 
-    /** Where it listens, in the order of the settings, with the ports that were really bound. */
+    private void listen(Endpoint endpoint, ConnectionFactory... protocols) {
+        var connector =
+                new CmqConnector(server, endpoint, settings.requestTimeout().toMillis(), protocols);
+        connector.setIdleTimeout(settings.idleTimeout().toMillis());
+        connector.setAcceptQueueSize(ACCEPT_QUEUE);
+        connectors.add(connector);
+        open(connector);
+        server.addConnector(connector);
+    }
+
+    /** Where it speaks HTTP, in the order of the settings, with the ports that were really bound. */
     public List<URI> endpoints() {
         return connectors.stream()
+                .limit(settings.endpoints().size())
                 .map(connector -> connector.endpoint().uri(connector.getLocalPort()))
                 .toList();
     }
@@ -109,7 +124,7 @@ public final class CmqHttpServer implements AutoCloseable {
         http.setRequestHeaderSize(settings.maxHeaderBytes());
         var http1 = new HttpConnectionFactory(http);
         if (!endpoint.tls()) {
-            return new ConnectionFactory[] {http1};
+            return new ConnectionFactory[] {new DetectorConnectionFactory(tcp.get()), http1};
         }
         return new ConnectionFactory[] {new SslConnectionFactory(tls(endpoint, settings), http1.getProtocol()), http1};
     }

@@ -14,8 +14,10 @@ import jakarta.ws.rs.container.ContainerRequestContext;
 import jakarta.ws.rs.container.Suspended;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletionStage;
 import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.util.HostPort;
 
 /** The one resource of the API, on every path that SDKs use: parses a request, checks its signature, has it answered. */
 @Path("{path: .*}")
@@ -24,8 +26,10 @@ public final class CmqResource {
     private final Requests requests;
     private final Authentication authentication;
     private final JsonAnswers answers;
+    private final OptionalInt tcpPort;
 
-    CmqResource(Requests requests, Authentication authentication, JsonAnswers answers) {
+    CmqResource(Requests requests, Authentication authentication, JsonAnswers answers, OptionalInt tcpPort) {
+        this.tcpPort = tcpPort;
         this.requests = requests;
         this.authentication = authentication;
         this.answers = answers;
@@ -76,7 +80,14 @@ public final class CmqResource {
             var params = new Params(FormParser.parse(form, what));
             clientRequestId = params.unsignedLong("clientRequestId").orElse(0L);
             authentication.check(request, params);
-            return new CheckedRequest(id, clientRequestId, params.required("Action"), params.all(), request.host());
+            return new CheckedRequest(id, clientRequestId, params.required("Action"), params.all(), route());
+        }
+
+        /** What routes answer, where the TCP SDK then connects. */
+        private String route() {
+            return tcpPort.isEmpty() || request.host().isEmpty()
+                    ? request.host()
+                    : new HostPort(request.host()).getHost() + ":" + tcpPort.getAsInt();
         }
 
         private byte[] write(Answer answer) {

@@ -2,15 +2,16 @@
 package io.quorummq.rest.http;
 
 import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.util.ByteArrayBuilder;
 import io.quorummq.core.CmqError;
 import io.quorummq.rest.action.Reply;
+import io.quorummq.rest.json.JsonValues;
 import io.quorummq.rest.request.PeerAnswers;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.List;
-import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Writes replies as JSON, with the members that every answer has and the types that the published SDKs insist on. Nodes
@@ -19,6 +20,7 @@ import java.util.Map;
 public final class JsonAnswers implements PeerAnswers {
     private static final JsonFactory JSON = new JsonFactory();
     private static final int CODE_BEGINS = "{\"code\":".length();
+    private static final Pattern REFUSAL = Pattern.compile("(?:\\((\\d{4})\\) )?(\\((\\d{5})\\).*)", Pattern.DOTALL);
     private static final int API_ERRORS_FROM = 4400;
     private static final int API_ERRORS_TO = 4999;
 
@@ -46,10 +48,10 @@ public final class JsonAnswers implements PeerAnswers {
             json.writeStartObject();
             if (gatewayErrors && code >= API_ERRORS_FROM && code <= API_ERRORS_TO) {
                 json.writeNumberField("code", CmqError.INVALID_PARAMETERS.code());
-                json.writeStringField("message", wellFormed("(" + code + ") " + reply.message()));
+                json.writeStringField("message", JsonValues.wellFormed("(" + code + ") " + reply.message()));
             } else {
                 json.writeNumberField("code", code);
-                json.writeStringField("message", wellFormed(reply.message()));
+                json.writeStringField("message", JsonValues.wellFormed(reply.message()));
             }
             if (reply.outcome() == CmqError.SUCCESS) {
                 json.writeStringField("codeDesc", "Success");
@@ -57,7 +59,7 @@ public final class JsonAnswers implements PeerAnswers {
             json.writeStringField("requestId", Long.toString(requestId));
             json.writeFieldName("clientRequestId");
             json.writeNumber(Long.toUnsignedString(clientRequestId));
-            writeMembers(reply.members(), json);
+            JsonValues.writeMembers(reply.members(), json);
             json.writeEndObject();
             json.flush();
             return bytes.toByteArray();
@@ -66,41 +68,22 @@ public final class JsonAnswers implements PeerAnswers {
         }
     }
 
-    private static void writeMembers(Map<?, ?> members, JsonGenerator json) throws IOException {
-        for (var member : members.entrySet()) {
-            json.writeFieldName((String) member.getKey());
-            write(member.getValue(), json);
+    @Override
+    public Reply read(byte[] written) {
+        var members = JsonValues.parse(written);
+        var refusal = REFUSAL.matcher(String.valueOf(members.get("message")));
+        members.keySet().removeAll(Set.of("code", "message", "codeDesc", "requestId", "clientRequestId"));
+        if (code(written) == 0) {
+            return Reply.of(members);
         }
-    }
-
-    private static void write(Object value, JsonGenerator json) throws IOException {
-        if (value instanceof String text) {
-            json.writeString(wellFormed(text));
-        } else if (value instanceof Map<?, ?> members) {
-            json.writeStartObject();
-            writeMembers(members, json);
-            json.writeEndObject();
-        } else if (value instanceof List<?> elements) {
-            json.writeStartArray();
-            for (var element : elements) {
-                write(element, json);
-            }
-            json.writeEndArray();
-        } else {
-            json.writePOJO(value);
+        if (!refusal.matches()) {
+            return Reply.refusal(CmqError.INTERNAL_ERROR.naming("the leader's answer cannot be read"));
         }
-    }
-
-    /** A JMS text may hold half a surrogate pair, which no UTF-8 can: it is received as U+FFFD rather than never. */
-    private static String wellFormed(String text) {
-        for (var i = 0; i < text.length(); i++) {
-            if (Character.isSurrogate(text.charAt(i))) {
-                return text.codePoints()
-                        .map(c -> c >= Character.MIN_SURROGATE && c <= Character.MAX_SURROGATE ? 0xFFFD : c)
-                        .collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append)
-                        .toString();
-            }
-        }
-        return text;
+        var code = refusal.group(1) == null ? code(written) : Integer.parseInt(refusal.group(1));
+        var outcome = Stream.of(CmqError.values())
+                .filter(error -> error.code() == code && error.moduleCode() == Integer.parseInt(refusal.group(3)))
+                .findFirst()
+                .orElse(CmqError.INTERNAL_ERROR);
+        return new Reply(outcome, refusal.group(2), members);
     }
 }

@@ -13,11 +13,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /**
  * How the CMQ HTTP API is served.
  *
  * @param endpoints where it listens
+ * @param tcpPort where the TCP protocol is spoken alone, on the host of the first endpoint; all plain endpoints speak it too
  * @param keyStore PKCS12 file with the certificate of the TLS endpoints
  * @param maxConnections more connections than this wait to be accepted
  * @param maxThreads threads that work on requests; none waits for a message
@@ -34,6 +36,7 @@ import java.util.Optional;
  */
 public record RestSettings(
         List<Endpoint> endpoints,
+        OptionalInt tcpPort,
         Optional<Path> keyStore,
         Optional<String> keyStorePassword,
         int maxConnections,
@@ -63,6 +66,9 @@ public record RestSettings(
         var defaults = Limits.DEFAULT;
         var settings = new RestSettings(
                 endpoints(read),
+                read.text("tcp-port").isPresent()
+                        ? OptionalInt.of(read.integer("tcp-port", 0, 1, 65_535))
+                        : OptionalInt.empty(),
                 read.text("key-store").map(Path::of),
                 read.text("key-store-password"),
                 read.integer("max-connections", 30_000, 1, 1_000_000),

@@ -5,10 +5,10 @@ package io.quorummq.rest.request;
 public interface ClientConnection {
     /**
      * Runs the task, once, when the client closes the connection before {@link #stopWatching} is called; at once if it
-     * has done so. The task runs on any thread and must not block. There is one task at a time.
+     * has done so. The task runs on any thread and must not block.
      */
     void watch(Runnable whenClosed);
 
-    /** Ends the watch, unless it is by now that of another task. */
+    /** Ends the watch of this task. */
     void stopWatching(Runnable whenClosed);
 }

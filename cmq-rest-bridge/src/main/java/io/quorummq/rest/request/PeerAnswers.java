@@ -10,4 +10,7 @@ public interface PeerAnswers {
 
     /** The code in an answer. */
     int code(byte[] written);
+
+    /** The reply that was written, for a protocol that has a form of its own. */
+    Reply read(byte[] written);
 }

@@ -35,6 +35,7 @@ public final class Requests implements AutoCloseable {
     private static final Duration THROTTLED_PAUSE = Duration.ofMillis(100);
 
     private final Actions actions;
+    private final PeerAnswers peerAnswers;
     private final AtomicLong lastId;
     private final InFlight inFlight = new InFlight();
     private final ScheduledThreadPoolExecutor threads;
@@ -59,6 +60,7 @@ public final class Requests implements AutoCloseable {
             RandomGenerator random,
             MeterRegistry registry) {
         this.actions = new Actions(settings.advertisedAddresses());
+        this.peerAnswers = peerAnswers;
         this.lastId = new AtomicLong(random.nextLong(1_000_000_000_000_000L, 4_000_000_000_000_000_000L));
         this.threads = new ScheduledThreadPoolExecutor(THREADS, new DaemonThreads("cmq-requests"), new DiscardPolicy());
         threads.setRemoveOnCancelPolicy(true);
@@ -106,13 +108,26 @@ public final class Requests implements AutoCloseable {
         }
     }
 
+    /** The same as data, whichever node has answered. */
+    public CompletableFuture<Reply> reply(long id, ClientConnection connection, Supplier<CheckedRequest> check) {
+        return answer(id, connection, check)
+                .thenApply(answer -> answer instanceof Answer.Own own
+                        ? own.reply()
+                        : peerAnswers.read(((Answer.Forwarded) answer).written()));
+    }
+
+    /** Runs a short task after a pause, unless this is closed before. */
+    public void later(Duration pause, Runnable task) {
+        Unattended.after(threads, pause, task);
+    }
+
     private CompletableFuture<Answer> paced(Answer answer) {
         if (answer.code() != CmqError.THROTTLED.code() && answer.code() != CmqError.INTERFACE_FREQUENCY.code()) {
             return CompletableFuture.completedFuture(answer);
         }
-        var later = new CompletableFuture<Answer>();
-        Unattended.after(threads, THROTTLED_PAUSE, () -> later.complete(answer));
-        return later;
+        var late = new CompletableFuture<Answer>();
+        later(THROTTLED_PAUSE, () -> late.complete(answer));
+        return late;
     }
 
     private static Answer refusal(long id, @Nullable Throwable failure, CmqError ofBugs) {

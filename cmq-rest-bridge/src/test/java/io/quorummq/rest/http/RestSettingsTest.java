@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -23,6 +24,7 @@ final class RestSettingsTest {
         assertThat(RestSettings.of(Map.of()))
                 .isEqualTo(new RestSettings(
                         List.of(new Endpoint(false, "127.0.0.1", 8080)),
+                        OptionalInt.empty(),
                         Optional.empty(),
                         Optional.empty(),
                         30_000,
@@ -74,6 +76,7 @@ final class RestSettingsTest {
                                 new Endpoint(true, "0.0.0.0", 2),
                                 new Endpoint(false, "a", 3),
                                 new Endpoint(true, "[::1]", 4)),
+                        OptionalInt.empty(),
                         Optional.of(Path.of("/k.p12")),
                         Optional.of("p"),
                         7,

@@ -1,6 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.credential;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.security.GeneralSecurityException;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /** The hash that an HTTP request's signature is made with, as its parameter {@code SignatureMethod} names it. */
@@ -22,5 +27,16 @@ public enum SignatureMethod {
     /** The value of the parameter, which is also the name of the algorithm in Java. */
     public String parameterValue() {
         return parameterValue;
+    }
+
+    /** Of a text, by a {@link Mac} that is made for it alone. */
+    public byte[] mac(byte[] key, String text) {
+        try {
+            var mac = Mac.getInstance(parameterValue);
+            mac.init(new SecretKeySpec(key, parameterValue));
+            return mac.doFinal(text.getBytes(UTF_8));
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("this Java has no " + parameterValue, e);
+        }
     }
 }

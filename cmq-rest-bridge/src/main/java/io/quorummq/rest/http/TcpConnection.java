@@ -1,0 +1,226 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.rest.http;
+
+import io.quorummq.core.CmqException;
+import io.quorummq.core.thread.Unattended;
+import io.quorummq.rest.request.InFlight;
+import io.quorummq.rest.request.Requests;
+import io.quorummq.rest.tcp.TcpLogins;
+import io.quorummq.rest.tcp.TcpSession;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import org.eclipse.jetty.io.AbstractConnection;
+import org.eclipse.jetty.io.Connection;
+import org.eclipse.jetty.util.BufferUtil;
+import org.eclipse.jetty.util.Callback;
+import org.eclipse.jetty.util.IteratingCallback;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Carries the frames of a {@link TcpSession}: two zeros, the whole length in four bytes with the lowest first, and the message.
+ * A client that has much unanswered, or does not read its answers, is not read.
+ */
+final class TcpConnection extends AbstractConnection implements Connection.UpgradeTo {
+    private static final int HEAD_BYTES = 6;
+    private static final int LOGIN_BYTES_MAX = 4096;
+    private static final int HELD_BYTES_MAX = 4 << 20;
+
+    /** What a request counts for beside its bytes, so that small ones are bounded too. */
+    private static final int REQUEST_BYTES = 4096;
+
+    /** For answers that nobody reads: a small receive can bring a megabyte. */
+    private static final int UNREAD_BYTES_MAX = 64 << 20;
+
+    private final CmqEndPoint endPoint;
+    private final InFlight inFlight;
+    private final TcpSession session;
+    private final Bounds bounds;
+    private final ByteBuffer head = ByteBuffer.allocate(HEAD_BYTES).order(ByteOrder.LITTLE_ENDIAN);
+    private final Queue<Outgoing> outgoing = new ConcurrentLinkedQueue<>();
+    private final Writer writer = new Writer();
+    private final AtomicLong held = new AtomicLong();
+    private final AtomicLong reserved = new AtomicLong();
+    private final AtomicBoolean isPaused = new AtomicBoolean();
+    private ByteBuffer input = BufferUtil.allocate(8192);
+    private @Nullable ByteBuffer frame;
+
+    /** @param free what the requests of all connections may still take of the memory */
+    record Bounds(int frameBytes, AtomicLong free) {
+        private static final int AROUND_BODIES_BYTES = 64 << 10;
+
+        Bounds(RestSettings settings) {
+            this(settings.maxRequestBytes() + AROUND_BODIES_BYTES, new AtomicLong(settings.maxBodyMemoryBytes()));
+        }
+    }
+
+    private record Outgoing(ByteBuffer bytes, Runnable whenGone) {}
+
+    TcpConnection(CmqEndPoint endPoint, Executor executor, Requests requests, TcpLogins logins, Bounds bounds) {
+        super(endPoint, executor);
+        this.endPoint = endPoint;
+        this.inFlight = requests.inFlight();
+        this.bounds = bounds;
+        this.session = new TcpSession(requests, logins, endPoint.remoteAddress(), message -> send(message, () -> {}));
+    }
+
+    @Override
+    public void onUpgradeTo(ByteBuffer read) {
+        input = BufferUtil.allocate(Math.max(input.capacity(), read.remaining()));
+        BufferUtil.append(input, read);
+    }
+
+    @Override
+    public void onOpen() {
+        super.onOpen();
+        getExecutor().execute(this::onFillable);
+    }
+
+    @Override
+    public void onFillable() {
+        try {
+            while (frame != null || held.get() < HELD_BYTES_MAX) {
+                var filled = input.hasRemaining() ? input.remaining() : endPoint.fill(input);
+                if (filled <= 0) {
+                    if (filled == 0) {
+                        fillInterested();
+                    } else {
+                        close();
+                    }
+                    return;
+                }
+                if (!readOn()) {
+                    return;
+                }
+            }
+            isPaused.set(true);
+            release(0);
+        } catch (IOException | CmqException broken) {
+            endPoint.close(broken);
+        }
+    }
+
+    /** Takes what is there of one frame; answers whether more is to be read. */
+    private boolean readOn() throws IOException {
+        var target = frame == null ? head : frame;
+        var count = Math.min(input.remaining(), target.remaining());
+        target.put(input.slice(input.position(), count));
+        input.position(input.position() + count);
+        if (target.hasRemaining()) {
+            return true;
+        }
+        if (frame == null) {
+            frame = announced();
+            return true;
+        }
+        frame = null;
+        // each frame has the time of a request's head
+        endPoint.requestBegan();
+        endPoint.requestEnded();
+        perform(target.flip());
+        return session.isLoggedIn();
+    }
+
+    private ByteBuffer announced() throws IOException {
+        var length = head.getInt(2) - HEAD_BYTES;
+        if (head.getShort(0) != 0
+                || length <= 0
+                || length > (session.isLoggedIn() ? bounds.frameBytes : LOGIN_BYTES_MAX)) {
+            throw new IOException("no frame of CMQ, or one of " + length + " bytes");
+        }
+        head.clear();
+        if (length > LOGIN_BYTES_MAX) {
+            reserved.addAndGet(length);
+            if (bounds.free.addAndGet(-length) < 0 || !endPoint.isOpen()) {
+                bounds.free.addAndGet(reserved.getAndSet(0));
+                throw new IOException("too many large requests at once");
+            }
+        }
+        return ByteBuffer.allocate(length);
+    }
+
+    private void perform(ByteBuffer request) throws IOException {
+        if (inFlight.isDraining()) {
+            throw new IOException("this node stops");
+        }
+        var cost = request.remaining() + REQUEST_BYTES;
+        var answer = session.answer(request);
+        var memory = reserved.getAndSet(0);
+        held.addAndGet(cost);
+        inFlight.began();
+        Unattended.whenDone(answer, (message, bug) -> {
+            bounds.free.addAndGet(memory);
+            Runnable end = () -> {
+                inFlight.ended();
+                release(cost);
+                if (bug != null || !session.isLoggedIn()) {
+                    close();
+                }
+            };
+            if (bug == null) {
+                send(message, end);
+            } else {
+                end.run();
+                throw new IllegalStateException("a request has no answer", bug);
+            }
+        });
+    }
+
+    private void send(byte[] message, Runnable whenGone) {
+        var length = HEAD_BYTES + message.length;
+        if (held.addAndGet(length) > UNREAD_BYTES_MAX) {
+            close();
+        }
+        var bytes = ByteBuffer.allocate(length)
+                .order(ByteOrder.LITTLE_ENDIAN)
+                .putShort((short) 0)
+                .putInt(length)
+                .put(message)
+                .flip();
+        outgoing.add(new Outgoing(bytes, () -> {
+            release(length);
+            whenGone.run();
+        }));
+        writer.iterate();
+    }
+
+    private void release(long bytes) {
+        if (held.addAndGet(-bytes) < HELD_BYTES_MAX && isPaused.compareAndSet(true, false) && endPoint.isOpen()) {
+            getExecutor().execute(this::onFillable);
+        }
+    }
+
+    @Override
+    public void onClose(@Nullable Throwable cause) {
+        super.onClose(cause);
+        bounds.free.addAndGet(reserved.getAndSet(0));
+        session.closed();
+    }
+
+    /** Writes one frame after the other. It goes on after a failure, so that each is accounted for. */
+    private final class Writer extends IteratingCallback {
+        @Override
+        protected IteratingCallback.Action process() {
+            var next = outgoing.poll();
+            if (next == null) {
+                return IteratingCallback.Action.IDLE;
+            }
+            Runnable gone = () -> {
+                next.whenGone.run();
+                succeeded();
+            };
+            endPoint.write(
+                    Callback.from(gone, failure -> {
+                        endPoint.close(failure);
+                        gone.run();
+                    }),
+                    next.bytes);
+            return IteratingCallback.Action.SCHEDULED;
+        }
+    }
+}

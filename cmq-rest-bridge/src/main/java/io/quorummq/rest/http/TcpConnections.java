@@ -1,0 +1,41 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.rest.http;
+
+import io.quorummq.rest.request.Requests;
+import io.quorummq.rest.tcp.TcpLogins;
+import java.nio.ByteBuffer;
+import org.eclipse.jetty.io.Connection;
+import org.eclipse.jetty.io.EndPoint;
+import org.eclipse.jetty.server.AbstractConnectionFactory;
+import org.eclipse.jetty.server.ConnectionFactory;
+import org.eclipse.jetty.server.Connector;
+
+/** Has Jetty serve CMQ's TCP protocol: on a port of its own, and beside HTTP, no request of which begins with a zero. */
+final class TcpConnections extends AbstractConnectionFactory implements ConnectionFactory.Detecting {
+    private final Requests requests;
+    private final TcpLogins logins;
+    private final TcpConnection.Bounds bounds;
+
+    TcpConnections(Requests requests, TcpLogins logins, TcpConnection.Bounds bounds) {
+        super("cmq-tcp");
+        this.requests = requests;
+        this.logins = logins;
+        this.bounds = bounds;
+    }
+
+    @Override
+    public Detection detect(ByteBuffer first) {
+        if (!first.hasRemaining()) {
+            return Detection.NEED_MORE_BYTES;
+        }
+        return first.get(first.position()) == 0 ? Detection.RECOGNIZED : Detection.NOT_RECOGNIZED;
+    }
+
+    @Override
+    public Connection newConnection(Connector connector, EndPoint endPoint) {
+        return configure(
+                new TcpConnection(CmqEndPoint.of(endPoint), connector.getExecutor(), requests, logins, bounds),
+                connector,
+                endPoint);
+    }
+}

@@ -1,0 +1,131 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.rest.json;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.util.ByteArrayBuilder;
+import io.quorummq.core.CmqError;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** JSON as maps, lists, texts, whole numbers and booleans. */
+public final class JsonValues {
+    private static final JsonFactory JSON = JsonFactory.builder()
+            .streamReadConstraints(StreamReadConstraints.builder()
+                    .maxNestingDepth(16)
+                    .maxNameLength(256)
+                    .maxTokenCount(100_000)
+                    .maxStringLength(Integer.MAX_VALUE)
+                    .build())
+            .build();
+
+    private JsonValues() {}
+
+    /** Leaves out what is null; refuses with 4000/10420 anything but one object. */
+    public static Map<String, Object> parse(byte[] text) {
+        try (var json = JSON.createParser(text)) {
+            if (json.nextToken() == JsonToken.START_OBJECT) {
+                var members = object(json);
+                if (json.nextToken() == null) {
+                    return members;
+                }
+            }
+        } catch (IOException refusedBelow) {
+            // the parser's words name its own settings
+        }
+        throw CmqError.CANNOT_PARSE.because("body", text.length + " bytes", "one JSON object");
+    }
+
+    private static Map<String, Object> object(JsonParser json) throws IOException {
+        var members = new LinkedHashMap<String, Object>();
+        while (json.nextToken() == JsonToken.FIELD_NAME) {
+            var name = json.currentName();
+            if (json.nextToken() != JsonToken.VALUE_NULL) {
+                members.put(name, value(json));
+            }
+        }
+        return members;
+    }
+
+    private static List<Object> array(JsonParser json) throws IOException {
+        var elements = new ArrayList<Object>();
+        while (json.nextToken() != JsonToken.END_ARRAY) {
+            if (json.currentToken() != JsonToken.VALUE_NULL) {
+                elements.add(value(json));
+            }
+        }
+        return elements;
+    }
+
+    private static Object value(JsonParser json) throws IOException {
+        return switch (json.currentToken()) {
+            case START_OBJECT -> object(json);
+            case START_ARRAY -> array(json);
+            case VALUE_NUMBER_INT -> json.getNumberValue();
+            case VALUE_TRUE, VALUE_FALSE -> json.getBooleanValue();
+            default -> json.getText();
+        };
+    }
+
+    public static byte[] bytes(Map<String, ?> members) {
+        try (var bytes = new ByteArrayBuilder(256);
+                var json = JSON.createGenerator(bytes)) {
+            write(members, json);
+            json.flush();
+            return bytes.toByteArray();
+        } catch (IOException e) {
+            throw new UncheckedIOException("writing to memory failed", e);
+        }
+    }
+
+    /** The objects in the list of this name; none if there is no such list. */
+    @SuppressWarnings("unchecked") // as replies have them
+    public static List<Map<String, Object>> objects(Map<String, Object> members, String name) {
+        return (List<Map<String, Object>>) members.getOrDefault(name, List.of());
+    }
+
+    public static void writeMembers(Map<?, ?> members, JsonGenerator json) throws IOException {
+        for (var member : members.entrySet()) {
+            json.writeFieldName((String) member.getKey());
+            write(member.getValue(), json);
+        }
+    }
+
+    private static void write(Object value, JsonGenerator json) throws IOException {
+        if (value instanceof String text) {
+            json.writeString(wellFormed(text));
+        } else if (value instanceof Map<?, ?> members) {
+            json.writeStartObject();
+            writeMembers(members, json);
+            json.writeEndObject();
+        } else if (value instanceof List<?> elements) {
+            json.writeStartArray();
+            for (var element : elements) {
+                write(element, json);
+            }
+            json.writeEndArray();
+        } else {
+            json.writePOJO(value);
+        }
+    }
+
+    /** A JMS text may hold half a surrogate pair, which no UTF-8 can: it is received as U+FFFD rather than never. */
+    public static String wellFormed(String text) {
+        for (var i = 0; i < text.length(); i++) {
+            if (Character.isSurrogate(text.charAt(i))) {
+                return text.codePoints()
+                        .map(c -> c >= Character.MIN_SURROGATE && c <= Character.MAX_SURROGATE ? 0xFFFD : c)
+                        .collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append)
+                        .toString();
+            }
+        }
+        return text;
+    }
+}

@@ -1,0 +1,53 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.rest.tcp;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.quorummq.core.CmqError;
+import io.quorummq.core.credential.Credential;
+import io.quorummq.core.credential.Credentials;
+import io.quorummq.core.credential.Refusals;
+import io.quorummq.core.credential.SignatureMethod;
+import java.security.MessageDigest;
+import java.time.InstantSource;
+import java.util.Base64;
+
+/** Checks the first request of a connection: a signature over the client's id and the secretId. */
+public final class TcpLogins {
+    private final Credentials credentials;
+    private final Refusals refusals;
+
+    /** @param clock limits the log lines about what is refused */
+    public TcpLogins(Credentials credentials, InstantSource clock) {
+        this.credentials = credentials;
+        this.refusals = new Refusals("TCP login", clock);
+    }
+
+    /** The id with the key that has signed; refuses with 4100. */
+    Credential check(ProtoReader auth, String from) {
+        var id = auth.text(1);
+        var credential = credentials.find(id).filter(Credential::canSign).orElseThrow(() -> {
+            refusals.add(id, from, () -> "there is no such credential that can sign");
+            return CmqError.SECRET_ID_UNKNOWN.because("SecretId", id);
+        });
+        for (var key : credential.clearKeys()) {
+            var signature = SignatureMethod.named(auth.text(4)).mac(key.getBytes(UTF_8), auth.text(3) + id);
+            // else it could be taken from an HTTP request whose last parameter ends with the id
+            if (auth.text(3).indexOf('?') < 0
+                    && MessageDigest.isEqual(
+                            Base64.getEncoder().encode(signature), auth.text(2).getBytes(UTF_8))) {
+                return new Credential(id, key);
+            }
+        }
+        refusals.add(id, from, () -> "wrong signature");
+        throw CmqError.AUTHENTICATION_FAILED.exception();
+    }
+
+    /** Whether the key of a login is still valid. */
+    boolean holds(Credential login) {
+        return credentials
+                .find(login.secretId())
+                .filter(now -> now.keys().contains(login.secretKey()))
+                .isPresent();
+    }
+}

@@ -1,0 +1,185 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.rest.tcp;
+
+import io.quorummq.core.CmqError;
+import io.quorummq.core.CmqException;
+import io.quorummq.core.credential.Credential;
+import io.quorummq.core.thread.Unattended;
+import io.quorummq.rest.action.Reply;
+import io.quorummq.rest.json.JsonValues;
+import io.quorummq.rest.request.CheckedRequest;
+import io.quorummq.rest.request.ClientConnection;
+import io.quorummq.rest.request.Requests;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** What one client of the TCP protocol says and hears, whatever carries its frames. Requests are answered in any order. */
+public final class TcpSession implements ClientConnection {
+    private static final int AUTH = 1020;
+    private static final int HEARTBEAT = 1040;
+    private static final int TRANSACTION_CONFIRM = 1041;
+    private static final int TRANSACTION_QUERY = 1042;
+    private static final int NOT_AUTHENTICATED = 306;
+    private static final int ALREADY_AUTHENTICATED = 307;
+    private static final Duration QUERY_PAUSE = Duration.ofSeconds(1);
+
+    private final Requests requests;
+    private final TcpLogins logins;
+    private final String from;
+    private final Consumer<byte[]> unasked;
+    private final Set<Runnable> watches = ConcurrentHashMap.newKeySet();
+
+    /** Where it has sent half messages, as it spells them. */
+    private final Set<String> transactional = ConcurrentHashMap.newKeySet();
+
+    private volatile @Nullable Credential login;
+    private volatile boolean isClosed;
+
+    /** @param unasked sends a frame that answers nothing */
+    public TcpSession(Requests requests, TcpLogins logins, String from, Consumer<byte[]> unasked) {
+        this.requests = requests;
+        this.logins = logins;
+        this.from = from;
+        this.unasked = unasked;
+    }
+
+    /** If not, after a frame, the connection ends with its answer. */
+    public boolean isLoggedIn() {
+        return login != null;
+    }
+
+    /** Completes with the answer, refusals included; throws {@link CmqException} for what is no frame. */
+    public CompletableFuture<byte[]> answer(ByteBuffer bytes) {
+        var frame = new ProtoReader(bytes);
+        var id = requests.nextId();
+        var answer = new ProtoWriter()
+                .number(1, frame.number(1))
+                .number(2, frame.number(2))
+                .number(10, id);
+        try {
+            return perform(frame, id, answer).thenApply(ProtoWriter::toBytes);
+        } catch (CmqException refusal) {
+            return CompletableFuture.completedFuture(
+                    withOutcome(answer, Reply.refusal(refusal)).toBytes());
+        }
+    }
+
+    private CompletableFuture<ProtoWriter> perform(ProtoReader frame, long id, ProtoWriter answer) {
+        var number = frame.number(2);
+        var caller = login;
+        if (caller == null && number == AUTH) {
+            login = logins.check(frame.message(199), from);
+            return CompletableFuture.completedFuture(answer.number(3, 0));
+        }
+        if (caller == null || !logins.holds(caller)) {
+            login = null;
+            return CompletableFuture.completedFuture(
+                    answer.number(3, NOT_AUTHENTICATED).text(4, "connection is not authenticated"));
+        }
+        if (number == AUTH || number == HEARTBEAT) {
+            return CompletableFuture.completedFuture(answer.number(3, number == AUTH ? ALREADY_AUTHENTICATED : 0));
+        }
+        if (number == TRANSACTION_CONFIRM) {
+            return confirm(caller, frame.message(221)).thenApply(reply -> withOutcome(answer, reply));
+        }
+        var command = TcpCommand.of(number);
+        var parameters = command.parameters(frame);
+        return call(caller, id, command.action(), parameters).thenApply(reply -> {
+            var queue = parameters.getOrDefault("queueName", "");
+            if (reply.outcome() == CmqError.SUCCESS
+                    && parameters.containsKey("transaction")
+                    && transactional.add(queue)) {
+                relayQueries(caller, queue);
+            }
+            command.write(reply.members(), answer);
+            return withOutcome(answer, reply);
+        });
+    }
+
+    /** Completes with the first refusal, if there is one. A state that is neither of the two leaves the message undecided. */
+    private CompletableFuture<Reply> confirm(Credential caller, ProtoReader request) {
+        var all = CompletableFuture.completedFuture(Reply.done());
+        for (var item : request.messages(2)) {
+            var state = Map.of(1L, "commit", 2L, "rollback").get(item.number(2));
+            if (state != null) {
+                var one = call(
+                        caller,
+                        requests.nextId(),
+                        "ConfirmTransaction",
+                        Map.of("queueName", request.text(1), "msgId", Long.toString(item.number(1)), "state", state));
+                all = all.thenCombine(one, (before, reply) -> before.outcome() == CmqError.SUCCESS ? reply : before);
+            }
+        }
+        return all;
+    }
+
+    /** Fetches the client's questions for it, from whoever leads, for as long as it is connected. */
+    private void relayQueries(Credential caller, String queue) {
+        if (isClosed || !logins.holds(caller) || requests.inFlight().isDraining()) {
+            return;
+        }
+        Unattended.whenDone(
+                call(
+                        caller,
+                        requests.nextId(),
+                        "ReceiveTransactionQuery",
+                        Map.of("queueName", queue, "pollingWaitSeconds", "30")),
+                (reply, bug) -> {
+                    if (bug != null || reply.outcome() == CmqError.QUEUE_NOT_FOUND) {
+                        transactional.remove(queue);
+                        return;
+                    }
+                    for (var query : JsonValues.objects(reply.members(), "queryList")) {
+                        unasked.accept(new ProtoWriter()
+                                .number(1, 0)
+                                .number(2, TRANSACTION_QUERY)
+                                .message(223, new ProtoWriter().text(1, queue).number(2, query, "msgId"))
+                                .toBytes());
+                    }
+                    requests.later(
+                            reply.outcome() == CmqError.SUCCESS ? Duration.ZERO : QUERY_PAUSE,
+                            () -> relayQueries(caller, queue));
+                });
+    }
+
+    private CompletableFuture<Reply> call(Credential caller, long id, String action, Map<String, String> parameters) {
+        var all = new HashMap<>(parameters);
+        all.put("SecretId", caller.secretId());
+        return requests.reply(id, this, () -> new CheckedRequest(id, 0, action, all, ""));
+    }
+
+    private static ProtoWriter withOutcome(ProtoWriter answer, Reply reply) {
+        return answer.number(3, reply.outcome().moduleCode()).text(4, reply.message());
+    }
+
+    /** Here there are many at a time. */
+    @Override
+    public void watch(Runnable whenClosed) {
+        watches.add(whenClosed);
+        if (isClosed) {
+            closed();
+        }
+    }
+
+    @Override
+    public void stopWatching(Runnable whenClosed) {
+        watches.remove(whenClosed);
+    }
+
+    /** The client has gone: its receives end. */
+    public void closed() {
+        isClosed = true;
+        for (var watch : watches) {
+            if (watches.remove(watch)) {
+                watch.run();
+            }
+        }
+    }
+}

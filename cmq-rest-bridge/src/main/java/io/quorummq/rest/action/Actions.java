@@ -56,11 +56,13 @@ import io.quorummq.rest.action.topic.ListTopic;
 import io.quorummq.rest.action.topic.PublishMessage;
 import io.quorummq.rest.action.topic.QueryTopicRoute;
 import io.quorummq.rest.action.topic.SetTopicAttributes;
+import io.quorummq.rest.action.v3.V3Actions;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The one list of all CMQ actions that this server knows. */
 public final class Actions {
@@ -123,8 +125,8 @@ public final class Actions {
                 new SetTenantAttributes(),
                 new DeleteTenant(),
                 new DescribeTenants());
-        byName =
-                all.stream().collect(Collectors.toUnmodifiableMap(action -> lower(action.name()), Function.identity()));
+        byName = Stream.concat(all.stream(), new V3Actions().all().stream())
+                .collect(Collectors.toUnmodifiableMap(action -> lower(action.name()), Function.identity()));
     }
 
     /** The action of this name, whatever its case; refuses with 4000/10430 when there is none. */

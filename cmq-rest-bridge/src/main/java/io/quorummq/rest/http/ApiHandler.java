@@ -101,6 +101,10 @@ final class ApiHandler extends Handler.Abstract {
     private void refuseUnread(Response response, Callback callback, CmqException refusal) {
         response.setStatus(200);
         response.getHeaders().put(CLOSE).put(JSON);
-        response.write(true, ByteBuffer.wrap(answers.write(Reply.refusal(refusal), requests.nextId(), 0)), callback);
+        var reply = Reply.refusal(refusal);
+        var json = V3Calls.isOne(response.getRequest())
+                ? V3Answers.write(reply, requests.nextId())
+                : answers.write(reply, requests.nextId(), 0);
+        response.write(true, ByteBuffer.wrap(json), callback);
     }
 }

@@ -55,7 +55,8 @@ public final class CmqHttpServer implements AutoCloseable {
         this.tcp = () -> new TcpConnections(requests, logins, bounds);
         var answers = new JsonAnswers(settings.gatewayErrors());
         var authentication = new Authentication(credentials, clock, settings.timestampWindow());
-        var resources = new JerseyResources(new CmqResource(requests, authentication, answers, settings.tcpPort()));
+        var resources = new JerseyResources(new CmqResource(
+                requests, authentication, answers, settings.tcpPort(), new V3Calls(requests, credentials, clock)));
         server.setHandler(new ApiHandler(resources, requests, answers, settings, server.getScheduler()));
         server.setErrorHandler(new BareErrors());
     }

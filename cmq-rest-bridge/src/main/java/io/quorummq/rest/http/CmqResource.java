@@ -27,8 +27,11 @@ public final class CmqResource {
     private final Authentication authentication;
     private final JsonAnswers answers;
     private final OptionalInt tcpPort;
+    private final V3Calls v3;
 
-    CmqResource(Requests requests, Authentication authentication, JsonAnswers answers, OptionalInt tcpPort) {
+    CmqResource(
+            Requests requests, Authentication authentication, JsonAnswers answers, OptionalInt tcpPort, V3Calls v3) {
+        this.v3 = v3;
         this.tcpPort = tcpPort;
         this.requests = requests;
         this.authentication = authentication;
@@ -38,42 +41,46 @@ public final class CmqResource {
     /** A request whose parameters are its query. */
     @GET
     public void get(ContainerRequestContext context, @Suspended AsyncResponse response) {
-        var request = request(context);
-        new Call(request, response).begin(request.query().getBytes(StandardCharsets.UTF_8), "query");
+        answer(context, new byte[0], response);
     }
 
     /** A request whose parameters are its body, whatever type it says to be of; its query is not looked at. */
     @POST
     public void post(ContainerRequestContext context, @Suspended AsyncResponse response) throws IOException {
-        new Call(request(context), response).begin(context.getEntityStream().readAllBytes(), "body");
+        answer(context, context.getEntityStream().readAllBytes(), response);
     }
 
-    private static CmqRequest request(ContainerRequestContext context) {
-        return CmqRequest.of((Request) context.getProperty(Request.class.getName()));
+    private void answer(ContainerRequestContext context, byte[] body, AsyncResponse response) {
+        var http = (Request) context.getProperty(Request.class.getName());
+        var written = V3Calls.isOne(http) ? v3.answer(http, body) : new Call(CmqRequest.of(http)).answer(body);
+        written.whenComplete((json, bug) -> {
+            if (bug == null) {
+                response.resume(json);
+            } else {
+                response.resume(bug);
+            }
+        });
     }
 
     /** One request on its way to its answer. */
     private final class Call {
         private final long id = requests.nextId();
         private final CmqRequest request;
-        private final AsyncResponse response;
+
         private long clientRequestId;
 
-        Call(CmqRequest request, AsyncResponse response) {
+        Call(CmqRequest request) {
             this.request = request;
-            this.response = response;
         }
 
-        void begin(byte[] form, String what) {
-            CompletionStage<byte[]> written = requests.answer(id, request.connection(), () -> checked(form, what))
+        CompletionStage<byte[]> answer(byte[] body) {
+            return requests.answer(
+                            id,
+                            request.connection(),
+                            () -> request.method().equals("GET")
+                                    ? checked(request.query().getBytes(StandardCharsets.UTF_8), "query")
+                                    : checked(body, "body"))
                     .thenApply(this::write);
-            written.whenComplete((json, bug) -> {
-                if (bug == null) {
-                    response.resume(json);
-                } else {
-                    response.resume(bug);
-                }
-            });
         }
 
         private CheckedRequest checked(byte[] form, String what) {

@@ -271,8 +271,13 @@ public final class Queues {
 
     /** The queues that the caller may use whose name holds the search word, a page of them, ordered by name. */
     public Page<QueueRecord> list(Page.Query query) {
+        return page(query, seen());
+    }
+
+    /** All that the caller may use, ordered by name. */
+    public List<QueueRecord> seen() {
         var broker = broker();
-        return page(query, seen(broker, all(broker)));
+        return seen(broker, all(broker));
     }
 
     /** The queues that send their dead letters to this one; refuses with 4440/10100 when it does not exist. */

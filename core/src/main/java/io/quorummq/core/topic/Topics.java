@@ -92,11 +92,15 @@ public final class Topics {
 
     /** The topics that the caller may use whose name holds the search word, a page of them, ordered by name. */
     public Page<Topic> list(Page.Query query) {
-        var seen = all().filter(topic -> account.id().isEmpty()
+        return query.of(seen(), topic -> topic.name().value());
+    }
+
+    /** All that the caller may use, ordered by name. */
+    public List<Topic> seen() {
+        return all().filter(topic -> account.id().isEmpty()
                         || broker.lacking(account.id(), Permission.SEE, topic.name())
                                 .isEmpty())
                 .toList();
-        return query.of(seen, topic -> topic.name().value());
     }
 
     /**
@@ -205,6 +209,11 @@ public final class Topics {
         return query.of(
                 broker.subscriptions(get(topic)),
                 subscription -> subscription.name().value());
+    }
+
+    /** All subscriptions to a topic that the caller was given. */
+    public List<Subscription> subscriptions(Topic topic) {
+        return broker.subscriptions(topic);
     }
 
     private Stream<Topic> all() {

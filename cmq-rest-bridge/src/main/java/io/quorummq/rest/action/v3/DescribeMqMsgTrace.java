@@ -1,0 +1,70 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.rest.action.v3;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.quorummq.core.queue.Queues;
+import io.quorummq.rest.action.Action;
+import io.quorummq.rest.action.Caller;
+import io.quorummq.rest.action.Params;
+import io.quorummq.rest.action.Reply;
+import io.quorummq.rest.action.message.QueryMessageTrace;
+import io.quorummq.rest.json.JsonValues;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** Tells what became of a message: each event of QueryMessageTrace as a stage, with its members as a text of JSON. */
+final class DescribeMqMsgTrace implements Action {
+    private static final int EVENTS_MAX = 1000;
+
+    @Override
+    public String name() {
+        return Version.TDMQ.qualify(Action.super.name());
+    }
+
+    @Override
+    public CompletionStage<Reply> perform(Queues queues, Params params, Caller caller) {
+        params.oneOf("protocol", "cmq");
+        var kind =
+                params.text("queueName").isEmpty() && params.text("topicName").isPresent() ? "topicName" : "queueName";
+        var name = params.required(kind);
+        return search(
+                        queues,
+                        caller,
+                        Map.of(kind, name, "msgId", params.required("msgId"), "limit", Integer.toString(EVENTS_MAX)),
+                        new ArrayList<>())
+                .thenApply(stages -> Reply.of(Map.of("Result", stages, "ShowTopicName", name)));
+    }
+
+    /** API 3.0 has no cursor, so the search goes on here. */
+    private static CompletionStage<List<Object>> search(
+            Queues queues, Caller caller, Map<String, String> query, List<Object> found) {
+        return new QueryMessageTrace()
+                .perform(queues, new Params(query), caller)
+                .thenCompose(reply -> {
+                    for (var event : JsonValues.objects(reply.members(), "eventList")) {
+                        found.add(Map.of(
+                                "Stage",
+                                String.valueOf(event.get("stage")),
+                                "Data",
+                                new String(JsonValues.bytes(event), UTF_8)));
+                    }
+                    var cursor = String.valueOf(reply.members().get("nextCursor"));
+                    if (cursor.isEmpty() || found.size() >= EVENTS_MAX) {
+                        return CompletableFuture.completedStage(found);
+                    }
+                    var next = new HashMap<>(query);
+                    next.put("cursor", cursor);
+                    return search(queues, caller, next, found);
+                });
+    }
+
+    @Override
+    public boolean onlyReads() {
+        return true;
+    }
+}

@@ -1,0 +1,104 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.rest.action.v3;
+
+import io.quorummq.core.CmqError;
+import io.quorummq.core.Page;
+import io.quorummq.core.topic.Target;
+import io.quorummq.rest.action.Params;
+import io.quorummq.rest.action.Reply;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** The lists of API 3.0, a page at a time. */
+record Lists(Models models, Params params) {
+    private static final int FILTERS_MAX = 10;
+
+    Reply queues(String list) {
+        return named(
+                "queueName",
+                models.queues().seen().stream().map(queue -> queue.name().value()),
+                list,
+                models::queue);
+    }
+
+    Reply topics(String list) {
+        return named(
+                "topicName",
+                models.queues().topics().seen().stream()
+                        .map(topic -> topic.name().value()),
+                list,
+                models::topic);
+    }
+
+    Reply deadLetterSources() {
+        return reply(
+                models.queues().deadLetterSources(params.queueName("deadLetterQueueName"), query("sourceQueueName")),
+                "QueueSet",
+                Models::source);
+    }
+
+    /** Of a topic, or those that fill a queue. */
+    Reply subscriptions() {
+        var topics = models.queues().topics();
+        var isOfQueue = params.oneOf("queryType", "topic", "queue").equals("queue");
+        var target = isOfQueue
+                ? new Target.OfQueue(models.queues()
+                        .getToShow(params.queueName("queueName"))
+                        .queue()
+                        .name())
+                : null;
+        var isWanted = filters("subscriptionName");
+        var all = (isOfQueue ? topics.seen() : List.of(topics.get(params.topicName())))
+                .stream()
+                        .flatMap(topic -> topics.subscriptions(topic).stream())
+                        .filter(one -> (target == null || target.equals(one.target()))
+                                && isWanted.test(one.name().value()))
+                        .toList();
+        return reply(
+                query("subscriptionName").of(all, one -> one.name().value()), "SubscriptionSet", models::subscription);
+    }
+
+    /** The older version means the whole name where the newer one means a part of it. */
+    private Reply named(
+            String parameter, Stream<String> names, String list, Function<String, Map<String, Object>> model) {
+        var exact = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+        exact.addAll(params.texts(models.version() == Version.CMQ ? parameter : parameter + "List"));
+        var all = names.filter(name -> exact.isEmpty() || exact.contains(name))
+                .filter(filters(parameter))
+                .toList();
+        return reply(query(parameter).of(all, Function.identity()), list, model);
+    }
+
+    /** Nothing has tags here, so a filter by anything but the name finds nothing. */
+    private Predicate<String> filters(String parameter) {
+        Predicate<String> all = name -> params.text("tagKey").isEmpty();
+        for (var i = 0; params.text("filters." + i + ".Name").isPresent(); i++) {
+            if (i == FILTERS_MAX) {
+                throw CmqError.BATCH_SIZE.because("Filters", "more than " + i, "at most " + FILTERS_MAX);
+            }
+            var words = params.required("filters." + i + ".Name").equalsIgnoreCase(parameter)
+                    ? params.array("filters." + i + ".Values", FILTERS_MAX)
+                    : List.<String>of();
+            all = all.and(name -> words.stream()
+                    .anyMatch(word -> name.toLowerCase(Locale.ROOT).contains(word.toLowerCase(Locale.ROOT))));
+        }
+        return all;
+    }
+
+    private Page.Query query(String searched) {
+        return Page.Query.of(params.text(searched).orElse(""), params.integer("offset"), params.integer("limit"));
+    }
+
+    private static <T> Reply reply(Page<T> page, String list, Function<T, Map<String, Object>> model) {
+        return Reply.of(Map.of(
+                "TotalCount",
+                page.total(),
+                list,
+                page.items().stream().map(model).toList()));
+    }
+}

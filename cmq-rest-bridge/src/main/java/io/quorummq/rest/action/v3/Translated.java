@@ -1,0 +1,63 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.rest.action.v3;
+
+import io.quorummq.core.CmqError;
+import io.quorummq.core.queue.Queues;
+import io.quorummq.core.tenant.Traffic;
+import io.quorummq.core.topic.FilterType;
+import io.quorummq.rest.action.Action;
+import io.quorummq.rest.action.Caller;
+import io.quorummq.rest.action.Params;
+import io.quorummq.rest.action.Reply;
+import io.quorummq.rest.action.topic.PublishMessage;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * An action of API 2.0 under another name.
+ *
+ * @param renamed what API 2.0 calls the parameters that it calls otherwise
+ * @param answered the member of its reply that is passed on; empty for none
+ */
+record Translated(String name, Action action, Map<String, String> renamed, String answered) implements Action {
+    @Override
+    public CompletionStage<Reply> perform(Queues queues, Params params, Caller caller) {
+        var parameters = new HashMap<String, String>();
+        params.all().forEach((key, value) -> {
+            var stem = key.split("\\.", 2)[0];
+            parameters.put(renamed.getOrDefault(stem, stem) + key.substring(stem.length()), value);
+        });
+        if (action instanceof PublishMessage
+                && queues.topics().get(params.topicName()).filterType() == FilterType.ROUTING_KEY) {
+            var keys = params.texts("msgTag");
+            if (keys.size() != 1) {
+                throw CmqError.LACKS_ROUTING_KEY.because("MsgTag", keys, "one routing key");
+            }
+            parameters.keySet().removeIf(key -> key.startsWith("msgTag"));
+            parameters.put("routingKey", keys.get(0));
+        }
+        return action.perform(queues, new Params(parameters), caller).thenApply(reply -> {
+            var members = Models.pick(reply.members(), answered);
+            if (traffic() == Traffic.SEND) {
+                members.put("Result", true);
+            }
+            return Reply.of(members);
+        });
+    }
+
+    @Override
+    public Traffic traffic() {
+        return action.traffic();
+    }
+
+    @Override
+    public boolean isAudited() {
+        return action.isAudited();
+    }
+
+    @Override
+    public CmqError failure() {
+        return action.failure();
+    }
+}

@@ -51,7 +51,14 @@ public final class HttpSignature {
         for (var leftOut : VARIANTS) {
             if (request.has(leftOut)) {
                 for (var path : paths) {
-                    if (MessageDigest.isEqual(signature(key, request, path, leftOut), given)) {
+                    if (MessageDigest.isEqual(signature(key, request, path, leftOut), given)
+                            || (request.maySha256()
+                                    && MessageDigest.isEqual(
+                                            signature(
+                                                    key,
+                                                    request.textToSign(path, leftOut),
+                                                    SignatureMethod.HMAC_SHA256),
+                                            given))) {
                         return true;
                     }
                 }

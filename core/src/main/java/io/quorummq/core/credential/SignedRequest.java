@@ -39,6 +39,11 @@ public final class SignedRequest {
         return SignatureMethod.named(parameters.get(SIGNATURE_METHOD));
     }
 
+    /** Whether it names SHA-256 as the TCP SDK's manager does, which other callers may have written for SHA-1. */
+    boolean maySha256() {
+        return "sha256".equals(parameters.get(SIGNATURE_METHOD));
+    }
+
     /** The signature that came with the request; empty when none did. */
     String signature() {
         return parameters.getOrDefault(SIGNATURE, "");

@@ -22,8 +22,11 @@ record HalfJournal(StorageManager storage) {
     }
 
     Message decode(HalfMessage half) {
-        return MessagePersister.getInstance()
+        var message = MessagePersister.getInstance()
                 .decode(ActiveMQBuffers.wrappedBuffer(half.encoded.clone()), null, null, storage);
+        // has AMQP read its sections now: else that would undo what is set meanwhile
+        message.getScheduledDeliveryTime();
+        return message;
     }
 
     void add(Transaction tx, HalfMessage half) throws Exception {

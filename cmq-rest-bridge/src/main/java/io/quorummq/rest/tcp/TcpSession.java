@@ -13,6 +13,7 @@ import io.quorummq.rest.request.Requests;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -176,7 +177,7 @@ public final class TcpSession implements ClientConnection {
     /** The client has gone: its receives end. */
     public void closed() {
         isClosed = true;
-        for (var watch : watches) {
+        for (var watch : List.copyOf(watches)) {
             if (watches.remove(watch)) {
                 watch.run();
             }

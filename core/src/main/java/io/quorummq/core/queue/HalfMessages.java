@@ -24,6 +24,6 @@ public interface HalfMessages {
 
     long count();
 
-    /** @param count how often it was asked, this time included */
+    /** A question, and how often it was asked, this time included. */
     record Query(MessageId id, int count) {}
 }

@@ -16,13 +16,13 @@ import io.quorummq.core.queue.HalfMessages;
 import io.quorummq.core.queue.QueueAttributes;
 import io.quorummq.core.queue.QueueRecord;
 import io.quorummq.core.queue.SendRules;
-import io.quorummq.core.thread.Calls;
 import io.quorummq.core.thread.Unattended;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -56,9 +56,9 @@ final class HalfQueue implements HalfMessages {
     private final Map<Long, HalfMessage> byId = new ConcurrentHashMap<>();
 
     private final Map<HalfMessage.Sender, HalfMessage> byName = new ConcurrentHashMap<>();
-    private final Map<CompletableFuture<List<Query>>, Poll> polls = new ConcurrentHashMap<>();
+    private final Set<Poll> polls = ConcurrentHashMap.newKeySet();
 
-    private record Poll(HalfMessage.Sender listener, int max, long endNanos) {}
+    private record Poll(HalfMessage.Sender listener, int max, long endNanos, CompletableFuture<List<Query>> answer) {}
 
     private interface Write {
         void in(Transaction tx) throws Exception;
@@ -224,46 +224,49 @@ final class HalfQueue implements HalfMessages {
     public CompletableFuture<List<Query>> queries(String account, int max, Duration wait) {
         return queue.rules().tenant().waiting(wait, () -> {
             var answer = new CompletableFuture<List<Query>>();
-            var poll = new Poll(HalfMessage.Sender.ofCmq(account), max, System.nanoTime() + wait.toNanos());
-            polls.put(answer, poll);
-            serve(answer, poll);
+            var poll = new Poll(HalfMessage.Sender.ofCmq(account), max, System.nanoTime() + wait.toNanos(), answer);
+            polls.add(poll);
+            serve(poll);
             return answer;
         });
     }
 
-    private synchronized void serve(CompletableFuture<List<Query>> answer, Poll poll) {
-        if (polls.remove(answer) == null || answer.isDone()) {
+    private synchronized void serve(Poll poll) {
+        if (!polls.remove(poll) || poll.answer.isDone()) {
             return;
         }
         var due = checkBacks.ask(poll.listener, poll.max, clock.millis());
         if (due.isEmpty() && poll.endNanos - System.nanoTime() > 0) {
-            polls.put(answer, poll);
+            polls.add(poll);
             return;
         }
+        // answered off this lock: the caller may go on to another queue
+        var counted = CompletableFuture.completedFuture(due)
+                .thenCompose(this::countAsked)
+                .whenCompleteAsync((asked, failure) -> {}, queue.getExecutor());
+        Unattended.whenDone(counted, (asked, failure) -> {
+            if (failure == null) {
+                poll.answer.complete(asked);
+            } else {
+                poll.answer.completeExceptionally(failure);
+            }
+        });
+    }
+
+    private CompletableFuture<List<Query>> countAsked(List<HalfMessage> due) {
         var queries = due.stream()
                 .map(half -> new Query(new MessageId(half.id), half.queries))
                 .toList();
-        var counted = new Calls(Runnable::run)
-                .call(() -> write(queries, tx -> {
-                    for (var half : due) {
-                        journal.asked(tx, half);
-                    }
-                }))
-                .thenCompose(durable -> durable);
-        // off this lock: whoever is answered may go on to another queue
-        Unattended.whenDone(
-                counted.whenCompleteAsync((asked, failure) -> {}, queue.getExecutor()), (asked, failure) -> {
-                    if (failure == null) {
-                        answer.complete(asked);
-                    } else {
-                        answer.completeExceptionally(failure);
-                    }
-                });
+        return write(queries, tx -> {
+            for (var half : due) {
+                journal.asked(tx, half);
+            }
+        });
     }
 
     /** Asks what is due, and rolls back what nobody answers for. */
     synchronized void look() {
-        Map.copyOf(polls).forEach(this::serve);
+        List.copyOf(polls).forEach(this::serve);
         for (var listener : checkBacks.listeners()) {
             var replies = listener.replyTo().isEmpty() ? null : server.locateQueue(listener.replyTo());
             if (replies != null && replies.getName().equals(replies.getAddress()) && replies.getConsumerCount() > 0) {
@@ -314,7 +317,7 @@ final class HalfQueue implements HalfMessages {
 
     /** Those who wait for questions get none from here. */
     void endPolls(RuntimeException reason) {
-        polls.keySet().forEach(answer -> answer.completeExceptionally(reason));
+        polls.forEach(poll -> poll.answer.completeExceptionally(reason));
     }
 
     @Override

@@ -5,11 +5,13 @@ import io.quorummq.core.artemis.deadletter.QueueRules;
 import io.quorummq.core.artemis.lease.LeaseLimits;
 import io.quorummq.core.artemis.part.EnginePart;
 import io.quorummq.core.artemis.tenant.TenantEngine;
+import io.quorummq.core.thread.Alarm;
 import io.quorummq.core.visibility.HiddenTotals;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.random.RandomGenerator;
 import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
 
 /** What the queues of one engine share: clock, limits and parts. */
 public final class EngineContext {
@@ -64,6 +66,12 @@ public final class EngineContext {
 
     LeaseLimits leaseLimits(QueueRules of) {
         return leaseLimits.within(of.tenant()::leasesLeft);
+    }
+
+    /** Runs the task on the thread of this queue. */
+    Alarm alarm(ActiveMQServer server, GateQueue queue, Runnable task) {
+        return new Alarm(
+                server.getScheduledPool(), clock, () -> queue.getExecutor().execute(task));
     }
 
     /** For a new queue at this address. */

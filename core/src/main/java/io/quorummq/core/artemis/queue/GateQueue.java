@@ -15,7 +15,6 @@ import io.quorummq.core.artemis.lease.Leases;
 import io.quorummq.core.artemis.trace.QueueTrace;
 import io.quorummq.core.artemis.trace.TraceEngine;
 import io.quorummq.core.artemis.trace.Traced;
-import io.quorummq.core.thread.Alarm;
 import io.quorummq.core.visibility.Lease;
 import io.quorummq.core.visibility.VisibilityTable;
 import java.util.ArrayList;
@@ -89,9 +88,7 @@ public final class GateQueue extends QueueImpl implements Traced, DeadLetterSour
         var places = new PlaceJournal(this, storage);
         var delays = context.part(DelayEngine.class);
         this.due = new DueMessages(this, context, delays, places);
-        var alarm = new Alarm(
-                server.getScheduledPool(), context.clock(), () -> getExecutor().execute(due::release));
-        this.gate = new Gate(this, table, rules, places, context.clock(), alarm);
+        this.gate = new Gate(this, table, rules, places, context.clock(), context.alarm(server, this, due::release));
         this.leases = new Leases(this, gate, context.leaseLimits(rules), server, context.random());
         this.hidden = new HiddenMessages(this, table, delays);
         this.clearing = new Clearing(this, storage);

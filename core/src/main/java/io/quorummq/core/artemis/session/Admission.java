@@ -80,7 +80,7 @@ public final class Admission {
         }
     }
 
-    /** @param address null where each message names its own */
+    /** Of a link to this address, which is null where each message names its own. */
     public SendRates ratesOf(RemotingConnection connection, @Nullable SimpleString address) {
         if (address != null) {
             return ratesAt(address);

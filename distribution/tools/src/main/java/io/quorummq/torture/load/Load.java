@@ -19,14 +19,6 @@ import java.util.random.RandomGenerator;
  * they were told and what they saw. Used by one thread, but for what asks only.
  */
 public final class Load implements AutoCloseable {
-    private static final Mix SHARED_BY_HTTP = new Mix(25, 20, 0, 16);
-    private static final Mix SHARED_BY_JMS = new Mix(20, 25, 10, 8);
-    private static final Mix PUBLISHED_BY_HTTP = new Mix(0, 50, 0, 8);
-    /** Large transactions and batches, for as many messages as possible. */
-    private static final Mix PUBLISHED_IN_BULK = new Mix(0, 95, 2, 50);
-
-    private static final Mix PUBLISHED_IN_BULK_BY_HTTP = new Mix(0, 100, 0, 16);
-    private static final Mix IN_ORDER = new Mix(0, 20, 0, 8);
     /** What nobody counts but somebody holds comes again within this time. */
     private static final Duration QUIET = Queues.LEASE.plusSeconds(2);
 
@@ -108,10 +100,10 @@ public final class Load implements AutoCloseable {
         startConsumers();
         if (settings.outlets() == Outlets.TOPIC) {
             for (int team = 0; team < settings.publishersPerKind(); team++) {
-                publish(team, PUBLISHED_IN_BULK_BY_HTTP, PUBLISHED_IN_BULK);
+                publish(team, Mix.PUBLISHED_IN_BULK_BY_HTTP, Mix.PUBLISHED_IN_BULK);
             }
         } else if (settings.outlets() == Outlets.ALL) {
-            publish(0, PUBLISHED_BY_HTTP, SHARED_BY_JMS);
+            publish(0, Mix.PUBLISHED_BY_HTTP, Mix.SHARED_BY_JMS);
         }
     }
 
@@ -125,9 +117,9 @@ public final class Load implements AutoCloseable {
         var delayed = new Mix(0, 20, 0, 8, settings.delaySecondsMin(), settings.delaySecondsMax());
         for (var protocol : Protocol.values()) {
             for (int n = 1; n <= settings.sendersPerProtocol(); n++) {
-                send(protocol, Queues.SHARED, n, protocol == Protocol.HTTP ? SHARED_BY_HTTP : SHARED_BY_JMS);
+                send(protocol, Queues.SHARED, n, protocol == Protocol.HTTP ? Mix.SHARED_BY_HTTP : Mix.SHARED_BY_JMS);
             }
-            send(protocol, Queues.ORDERED, 1, IN_ORDER);
+            send(protocol, Queues.ORDERED, 1, Mix.IN_ORDER);
             for (int n = 1; n <= settings.delayedPerProtocol(); n++) {
                 send(protocol, Queues.LATER, n, delayed);
             }

@@ -19,6 +19,15 @@ record Mix(int once, int together, int withdrawn, int togetherMax, int delaySeco
     /** Single messages, each with a duplicate id. */
     static final Mix ONCE = new Mix(100, 0, 0, 2);
 
+    static final Mix SHARED_BY_HTTP = new Mix(25, 20, 0, 16);
+    static final Mix SHARED_BY_JMS = new Mix(20, 25, 10, 8);
+    static final Mix PUBLISHED_BY_HTTP = new Mix(0, 50, 0, 8);
+    /** Large transactions and batches, for as many messages as possible. */
+    static final Mix PUBLISHED_IN_BULK = new Mix(0, 95, 2, 50);
+
+    static final Mix PUBLISHED_IN_BULK_BY_HTTP = new Mix(0, 100, 0, 16);
+    static final Mix IN_ORDER = new Mix(0, 20, 0, 8);
+
     /** Without delays. */
     Mix(int once, int together, int withdrawn, int togetherMax) {
         this(once, together, withdrawn, togetherMax, 0, 0);

@@ -1,6 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!--
-  The class path of an application that uses the published CMQ SDK. It inherits nothing of ours, so that it gets what
+  The class path of an application that uses the published CMQ SDKs. It inherits nothing of ours, so that it gets what
   such an application gets.
 -->
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
@@ -15,6 +15,16 @@
       <groupId>com.qcloud</groupId>
       <artifactId>cmq-http-client</artifactId>
       <version>1.0.7</version>
+    </dependency>
+    <dependency>
+      <groupId>com.qcloud</groupId>
+      <artifactId>cmq-tcp-client</artifactId>
+      <version>1.1.8</version>
+    </dependency>
+    <dependency>
+      <groupId>com.tencentcloudapi</groupId>
+      <artifactId>tencentcloud-sdk-java</artifactId>
+      <version>3.1.423</version>
     </dependency>
   </dependencies>
 

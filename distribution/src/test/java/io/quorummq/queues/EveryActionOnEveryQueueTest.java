@@ -64,7 +64,9 @@ final class EveryActionOnEveryQueueTest {
     void everyCmqActionIsInTheTable() {
         var actions = new Actions(List.of());
 
+        // those of API 3.0 are these under other names
         assertThat(actions.names())
+                .filteredOn(name -> !name.contains(":"))
                 .allSatisfy(name -> assertThat(STEPS).anyMatch(step -> (step + " ").startsWith(name + " ")));
     }
 }

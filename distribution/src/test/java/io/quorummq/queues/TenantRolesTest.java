@@ -5,6 +5,7 @@ import static io.quorummq.queues.SharedNode.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorummq.config.Port;
 import io.quorummq.queues.SharedNode.Jms;
 import jakarta.jms.JMSException;
 import java.io.IOException;
@@ -12,6 +13,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.activemq.artemis.api.core.ActiveMQAddressDoesNotExistException;
+import org.apache.activemq.artemis.api.core.ActiveMQNonExistentQueueException;
+import org.apache.activemq.artemis.api.core.QueueConfiguration;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.api.core.client.ActiveMQClient;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -53,7 +59,20 @@ final class TenantRolesTest {
         assertThat(administrator.outcome("CreateTenant tenantName=more")).isEqualTo("4000/10461");
         var application = shared.user("default", "--role=app");
         assertThat(application.outcome("ListQueue tenant=acme")).isEqualTo("4000/10461");
-        for (var client : Jms.values()) {
+        try (var locator = ActiveMQClient.createServerLocator("tcp://127.0.0.1:" + shared.node.port(Port.CORE));
+                var factory = locator.createSessionFactory();
+                var core = factory.createSession(application.id, SharedNode.KEY, false, true, true, false, 0)) {
+            assertThat(core.queueQuery(SimpleString.of("acme.orders")).isExists())
+                    .isFalse();
+            assertThat(core.addressQuery(SimpleString.of("acme.orders")).getQueueNames())
+                    .isEmpty();
+            assertThatThrownBy(() -> core.createConsumer("acme.orders"))
+                    .isInstanceOf(ActiveMQNonExistentQueueException.class);
+            assertThatThrownBy(() -> core.createQueue(
+                            QueueConfiguration.of("all").setAddress("#").setDurable(false)))
+                    .isInstanceOf(ActiveMQAddressDoesNotExistException.class);
+        }
+        for (var client : List.of(Jms.AMQP, Jms.OPENWIRE)) {
             var session = application.session(client);
             session.createConsumer(session.createTopic("eu.*"));
             for (var foreign : List.of("acme.orders", "DLQ::acme.orders", "*.news", "activemq.*")) {

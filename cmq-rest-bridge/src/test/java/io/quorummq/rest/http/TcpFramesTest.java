@@ -1,0 +1,147 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.rest.http;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.quorummq.core.credential.SignatureMethod;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What no published SDK sends; {@code PublishedSdksIT} has the rest. */
+final class TcpFramesTest {
+    private static final HexFormat HEX = HexFormat.of();
+    private static final String HEARTBEAT = "0801109008";
+
+    /** From the queue q, waiting for 30 s. */
+    private static final String PULL = "080110ff07d20c050a0171101e";
+
+    @AutoClose
+    private final CmqFixture fixture = new CmqFixture();
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "0000ffffff7f",
+                "000000001000",
+                "000001000000",
+                "0001070000000a",
+                "0000080000000a7f",
+                "000007000000ff"
+            })
+    void whatIsNoFrameEndsTheConnection(String bytes) throws IOException {
+        try (var socket = connect()) {
+            socket.getOutputStream().write(HEX.parseHex(bytes));
+            assertThat(socket.getInputStream().read()).isEqualTo(-1);
+        }
+    }
+
+    @Test
+    void nothingIsDoneWithoutALogin() throws IOException {
+        for (var first : Map.of(PULL, "not authenticated", auth("wrong"), "authentication failed")
+                .entrySet()) {
+            try (var socket = connect()) {
+                send(socket, first.getKey());
+                assertThat(answer(socket)).contains(first.getValue());
+                assertThat(socket.getInputStream().read()).isEqualTo(-1);
+            }
+        }
+    }
+
+    @Test
+    void moreRequestsThanAreHeldAtOnceAreAllAnswered() throws IOException {
+        fixture.caller().call("CreateQueue", "queueName", "q");
+        try (var socket = loggedIn(connect())) {
+            for (var i = 0; i < 1500; i++) {
+                send(socket, PULL);
+            }
+            await().until(() -> waiting() > 1000);
+            assertThat(waiting()).isLessThan(1100);
+            fixture.caller().call("DeleteQueue", "queueName", "q");
+            for (var i = 0; i < 1500; i++) {
+                assertThat(answer(socket)).containsAnyOf("10200", "10100");
+            }
+        }
+    }
+
+    @Test
+    void receivesEndWithTheirConnection() throws IOException {
+        fixture.caller().call("CreateQueue", "queueName", "q");
+        try (var socket = loggedIn(connect())) {
+            send(socket, PULL);
+            send(socket, PULL);
+            send(socket, HEARTBEAT);
+            answer(socket);
+            assertThat(waiting()).isEqualTo(2);
+        }
+        await().until(() -> waiting() == 0);
+    }
+
+    @Test
+    void routesLeadToAPortOfItsOwnWhereThereIsOne() throws IOException {
+        int port;
+        try (var free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            port = free.getLocalPort();
+        }
+        try (var own = new CmqFixture(Map.of("tcp-port", Integer.toString(port)));
+                var socket = loggedIn(new Socket("127.0.0.1", port))) {
+            own.caller().call("CreateQueue", "queueName", "q");
+            own.caller().call("SendMessage", "queueName", "q", "msgBody", "hello");
+            assertThat(own.caller().call("QueryQueueRoute", "queueName", "q"))
+                    .containsEntry("addr", List.of("127.0.0.1:" + port));
+            send(socket, PULL);
+            assertThat(answer(socket)).contains("hello");
+        }
+    }
+
+    private double waiting() {
+        return fixture.registry.get("quorummq.cmq.long.polls.waiting").gauge().value();
+    }
+
+    private Socket connect() throws IOException {
+        var socket = new Socket("127.0.0.1", fixture.server.endpoints().get(0).getPort());
+        socket.setSoTimeout(20_000);
+        return socket;
+    }
+
+    private static Socket loggedIn(Socket socket) throws IOException {
+        send(socket, auth(CmqFixture.CREDENTIAL.secretKey()));
+        assertThat(answer(socket)).endsWith("\30\0");
+        return socket;
+    }
+
+    private static String auth(String key) {
+        var id = CmqFixture.CREDENTIAL.secretId();
+        var signature = Base64.getEncoder().encode(SignatureMethod.HMAC_SHA1.mac(key.getBytes(UTF_8), id));
+        return "080110fc07" + field("ba0c", HEX.parseHex(field("0a", id.getBytes(UTF_8)) + field("12", signature)));
+    }
+
+    private static String field(String key, byte[] value) {
+        return key + HEX.toHexDigits((byte) value.length) + HEX.formatHex(value);
+    }
+
+    private static void send(Socket socket, String message) throws IOException {
+        socket.getOutputStream()
+                .write(HEX.parseHex(
+                        "0000" + HEX.toHexDigits(Integer.reverseBytes(6 + message.length() / 2)) + message));
+    }
+
+    private static String answer(Socket socket) throws IOException {
+        var in = new DataInputStream(socket.getInputStream());
+        in.readShort();
+        return new String(in.readNBytes(Integer.reverseBytes(in.readInt()) - 6), StandardCharsets.ISO_8859_1);
+    }
+}

@@ -1,0 +1,107 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.system;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.quorummq.config.Port;
+import io.quorummq.torture.cluster.LocalCluster;
+import io.quorummq.torture.cluster.Outcome;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tencent's SDKs, unchanged and each in a process of its own, as a tenant of three nodes: at the leader and at a follower. */
+@Timeout(300)
+final class PublishedSdksIT {
+    private static final Duration PATIENCE = Duration.ofSeconds(120);
+    private static final Path CLIENTS = Path.of("src", "test", "clients");
+    private static final String ID = "AKIDacme";
+    private static final String KEY = "key";
+
+    private static Path directory;
+    private static Path script;
+    private static LocalCluster cluster;
+    private static List<String> endpoints;
+    private static ForeignProgram java;
+
+    @BeforeAll
+    static void start(@TempDir Path temporary) throws Exception {
+        directory = temporary;
+        java = ForeignProgram.compiled("cmq-sdk", directory);
+        cluster = TestCluster.in(directory.resolve("cluster")).create();
+        cluster.startAll();
+        cluster.awaitWhole(PATIENCE);
+        var leader = cluster.awaitLeader(PATIENCE);
+        endpoints = List.of(leader.at(Port.CMQ), cluster.followers().get(0).at(Port.CMQ));
+        try (var cmq = cluster.cmq(leader)) {
+            await().atMost(PATIENCE)
+                    .ignoreExceptions()
+                    .until(() -> cmq.answer("CreateTenant", Map.of("tenantName", "acme")) != null);
+            assertDone(leader.command("credential", "add", ID, "--secret-key=" + KEY, "--tenant=acme"));
+            for (var name : List.of("tcp", "node", "v3", "of-another")) {
+                cmq.createQueue(name, Map.of()).join();
+                cmq.sendMessage(name, "of the default tenant", Duration.ZERO).join();
+            }
+            cmq.actingFor("acme");
+            cmq.answer("CreateTopic", Map.of("topicName", "tags"));
+            cmq.answer("CreateTopic", Map.of("topicName", "keys", "filterType", "2"));
+            cmq.createQueue("halves", Map.of("transaction", "1", "visibilityTimeout", "3600"))
+                    .join();
+            cmq.createQueue("traced", Map.of("trace", "1")).join();
+            var traced = cmq.sendMessage("traced", "x", Duration.ZERO).join();
+            await().until(() -> !cmq.answer("QueryMessageTrace", Map.of("queueName", "traced"))
+                    .rows("eventList")
+                    .isEmpty());
+            script = Files.writeString(
+                    directory.resolve("calls.txt"),
+                    Files.readString(CLIENTS.resolve("api3-calls.txt")).replace("TRACED", traced));
+        }
+    }
+
+    @AfterAll
+    static void stop() {
+        cluster.close();
+    }
+
+    @Test
+    void theTcpSdk() throws Exception {
+        for (var endpoint : endpoints) {
+            assertDone(java.run(List.of("-Duser.home=" + directory), "TcpSdk", "http://" + endpoint, ID, KEY));
+        }
+    }
+
+    @Test
+    void theCloudSdkForJava() throws Exception {
+        for (var endpoint : endpoints) {
+            assertDone(java.run(List.of(), "CloudSdk", endpoint, ID, KEY, script.toString()));
+        }
+    }
+
+    @Test
+    void bothSdksForNode() throws Exception {
+        for (var file : List.of("package.json", "cmq-sdk.js", "cloud-sdk.js")) {
+            Files.copy(CLIENTS.resolve("node").resolve(file), directory.resolve(file));
+        }
+        run("npm", "install", "--ignore-scripts", "--no-audit", "--no-fund");
+        for (var endpoint : endpoints) {
+            run("node", "cmq-sdk.js", endpoint, ID, KEY);
+            run("node", "cloud-sdk.js", endpoint, ID, KEY, script.toString());
+        }
+    }
+
+    private static void run(String... words) throws Exception {
+        assertDone(Launcher.run(new ProcessBuilder(words).directory(directory.toFile()), directory, PATIENCE));
+    }
+
+    private static void assertDone(Outcome outcome) {
+        assertThat(outcome.exitCode()).as(outcome.err() + outcome.out()).isZero();
+    }
+}

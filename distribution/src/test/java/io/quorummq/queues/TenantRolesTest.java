@@ -75,7 +75,8 @@ final class TenantRolesTest {
         for (var client : List.of(Jms.AMQP, Jms.OPENWIRE)) {
             var session = application.session(client);
             session.createConsumer(session.createTopic("eu.*"));
-            for (var foreign : List.of("acme.orders", "DLQ::acme.orders", "*.news", "activemq.*")) {
+            for (var foreign :
+                    List.of("acme.orders", "DLQ::acme.orders", "*.news", "activemq.*", "ActiveMQ.Advisory.*")) {
                 assertThatThrownBy(
                                 () -> session.createConsumer(
                                         foreign.contains("*")

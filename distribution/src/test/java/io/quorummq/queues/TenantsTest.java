@@ -26,10 +26,15 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Scanner;
+import javax.transaction.xa.XAException;
+import javax.transaction.xa.XAResource;
+import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.api.core.client.ActiveMQClient;
 import org.apache.activemq.artemis.core.protocol.core.CoreRemotingConnection;
 import org.apache.activemq.artemis.core.protocol.core.impl.wireformat.CreateQueueMessage;
+import org.apache.activemq.artemis.core.transaction.impl.XidImpl;
+import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
 import org.apache.qpid.protonj2.client.Client;
 import org.apache.qpid.protonj2.client.ConnectionOptions;
 import org.junit.jupiter.api.AfterAll;
@@ -336,6 +341,57 @@ final class TenantsTest {
         assertThat(Files.readString(file)).contains(from.id).doesNotContain(to.id, TestNode.CREDENTIAL.secretId());
         shared.command("definitions import " + file + " --no-users --tenant " + to.tenant);
         assertThat(to.call("GetQueueAttributes queueName=q").number("qps")).isEqualTo(7);
+    }
+
+    @Test
+    void oddNamesLeadNowhere() throws Exception {
+        var user = shared.tenant("");
+        var other = shared.tenant("");
+        try (var locator = ActiveMQClient.createServerLocator("tcp://127.0.0.1:" + shared.node.port(Port.CORE));
+                var factory = locator.createSessionFactory();
+                var core = factory.createSession(user.id, SharedNode.KEY, false, true, true, false, 0)) {
+            assertThatThrownBy(() -> core.createQueue(QueueConfiguration.of("*|*.*|x-1-1-1:1:1")
+                            .setDurable(false)
+                            .setTemporary(true)))
+                    .hasMessageContaining("there is no address");
+            for (var depth = 0; depth < 8; depth++) {
+                var name = user.address("x::").repeat(depth) + other.address("q");
+                catchThrowable(
+                        () -> core.createQueue(QueueConfiguration.of(name).setAddress(user.address("x"))));
+            }
+        }
+        shared.node.restartAfter(Duration.ZERO);
+        assertThat(other.outcome("CreateQueue queueName=q")).isEqualTo("ok");
+    }
+
+    @Test
+    void aCoreSubscriberGoesOnWithTheNextLeader() throws Exception {
+        var user = shared.tenant("");
+        try (var factory = new ActiveMQConnectionFactory(
+                        "tcp://127.0.0.1:" + shared.node.port(Port.CORE) + "?reconnectAttempts=-1&retryInterval=100");
+                var connection = factory.createConnection(user.id, SharedNode.KEY)) {
+            connection.start();
+            var session = connection.createSession();
+            var consumer = session.createSharedDurableConsumer(session.createTopic(user.address("news")), "all");
+            shared.node.restartAfter(Duration.ZERO);
+            user.call("PublishMessage topicName=news msgBody=after");
+            assertThat(text(consumer)).isEqualTo("after");
+        }
+    }
+
+    @Test
+    void theOpenBranchOfAnotherIsNotThere() throws Exception {
+        var xid = new XidImpl(new byte[] {1}, 1, new byte[] {2});
+        try (var factory = new ActiveMQConnectionFactory("tcp://127.0.0.1:" + shared.node.port(Port.CORE));
+                var own = factory.createXAConnection(shared.tenant("").id, SharedNode.KEY);
+                var foreign = factory.createXAConnection(shared.tenant("").id, SharedNode.KEY)) {
+            var branch = own.createXASession().getXAResource();
+            branch.start(xid, XAResource.TMNOFLAGS);
+            branch.end(xid, XAResource.TMSUCCESS);
+            assertThatThrownBy(() -> foreign.createXASession().getXAResource().rollback(xid))
+                    .isInstanceOf(XAException.class);
+            branch.commit(xid, true);
+        }
     }
 
     @Test

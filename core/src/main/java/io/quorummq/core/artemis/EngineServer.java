@@ -74,7 +74,7 @@ final class EngineServer extends SessionServer {
 
     private final RepeatedSends repeatedSends = new RepeatedSends(this, answers);
     private final RequestIds requestIds = new RequestIds();
-    private final ReturningConsumers returning = new ReturningConsumers(this);
+    private final ReturningConsumers returning;
     private final QueueLookup lookup;
     private final DeclaredQueues declared = new DeclaredQueues(this);
     private final Attempts attempts = new Attempts(() -> !isStarted(), LeftLinks::failedAtFirst);
@@ -87,6 +87,7 @@ final class EngineServer extends SessionServer {
         this.openWireClients = new OpenWireClients(security);
         this.owners = new XaOwners(security, configuration.getManagementAddress(), this::getStorageManager);
         this.storage = storage;
+        this.returning = new ReturningConsumers(this, security::tenantOf);
         this.security = security;
         this.context = context;
         this.lookup = new QueueLookup(this, context.queues());

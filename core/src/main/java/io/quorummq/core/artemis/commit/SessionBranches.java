@@ -64,7 +64,7 @@ public record SessionBranches(
     }
 
     private boolean isOfOthers(Xid xid, @Nullable Transaction tx) {
-        return tx != null && tx.getState() == State.PREPARED && !owners.mayEnd(user, xid);
+        return tx != null && (tx.getState() == State.PREPARED ? !owners.mayEnd(user, xid) : owners.isForeign(user, tx));
     }
 
     /** A repeated "forget" finds nothing. */
@@ -79,6 +79,7 @@ public record SessionBranches(
 
     @Override
     public boolean putTransaction(Xid xid, Transaction tx, RemotingConnection connection) throws ActiveMQException {
+        owners.begins(user, tx);
         return engine.putTransaction(xid, tx, connection);
     }
 

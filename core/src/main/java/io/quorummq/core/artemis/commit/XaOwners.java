@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.commit;
 
 import io.quorummq.core.artemis.part.KeyValueRecords;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
+import io.quorummq.core.tenant.TenantName;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -25,6 +26,9 @@ import org.slf4j.LoggerFactory;
 public final class XaOwners implements ActiveMQServerResourcePlugin {
     private static final Logger LOG = LoggerFactory.getLogger(XaOwners.class);
     private static final HexFormat HEX = HexFormat.of();
+
+    /** Where a branch has the tenant that began it; Artemis counts its own properties from 1. */
+    private static final int TENANT = 1100;
 
     private final CredentialSecurityManager security;
     private final SimpleString managementAddress;
@@ -50,6 +54,20 @@ public final class XaOwners implements ActiveMQServerResourcePlugin {
     /** Whether this user may see and end this prepared transaction; null is the broker itself. */
     boolean mayEnd(@Nullable String user, Xid xid) {
         return user == null || mayManage(user) || records.find(key(xid)).equals(Optional.of(user));
+    }
+
+    void begins(@Nullable String user, Transaction tx) {
+        if (user != null) {
+            tx.putProperty(TENANT, security.tenantOf(user));
+        }
+    }
+
+    /** Whether a branch, prepared or not, was begun in another tenant. */
+    boolean isForeign(@Nullable String user, Transaction tx) {
+        return user != null
+                && tx.getProperty(TENANT) instanceof TenantName tenant
+                && !tenant.equals(security.tenantOf(user))
+                && !mayManage(user);
     }
 
     private boolean mayManage(String user) {

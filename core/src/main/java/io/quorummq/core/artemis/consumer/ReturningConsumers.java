@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.consumer;
 
+import io.quorummq.core.artemis.tenant.Owners;
+import io.quorummq.core.tenant.TenantName;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -8,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.activemq.artemis.api.core.Interceptor;
@@ -53,6 +56,7 @@ public final class ReturningConsumers
     private static final int CONSUMERS_MAX = 10_000;
 
     private final ActiveMQServer server;
+    private final Function<String, TenantName> tenants;
     private final Map<Key, Waiting> waiting = new LinkedHashMap<>();
     private final Map<String, Client> clients = new ConcurrentHashMap<>();
 
@@ -61,7 +65,9 @@ public final class ReturningConsumers
 
     private volatile boolean nobodyWaits = true;
 
-    public ReturningConsumers(ActiveMQServer server) {
+    /** @param tenants that of each user */
+    public ReturningConsumers(ActiveMQServer server, Function<String, TenantName> tenants) {
+        this.tenants = tenants;
         this.server = server;
     }
 
@@ -102,7 +108,9 @@ public final class ReturningConsumers
         if (!(channel(create, connection).getHandler() instanceof ServerSessionPacketHandler session)) {
             return false;
         }
-        var queue = CompositeAddress.extractQueueName(session.getSession().removePrefix(create.getQueueName()));
+        var named = CompositeAddress.extractQueueName(session.getSession().removePrefix(create.getQueueName()));
+        var queue = SimpleString.of(
+                Owners.queueOf(tenants.apply(session.getSession().getUsername()), named.toString()));
         if (server.locateQueue(queue) != null) {
             return false;
         }

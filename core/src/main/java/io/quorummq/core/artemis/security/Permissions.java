@@ -10,12 +10,15 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.config.Configuration;
 import org.apache.activemq.artemis.core.security.CheckType;
 import org.apache.activemq.artemis.core.security.Role;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.utils.OpenWireUUIDUtil;
 import org.apache.activemq.artemis.utils.SecurityFormatter;
+import org.apache.activemq.artemis.utils.UUID;
 
 /**
  * What {@code <security-settings>} allow, as in Artemis, and what Artemis itself leaves open. Without such settings everybody may do
@@ -25,6 +28,7 @@ public final class Permissions {
     /** Who may send there can have the broker do anything: mirrors and federation. */
     private static final String BETWEEN_BROKERS = "$ACTIVEMQ_ARTEMIS_";
 
+    private static final String ADVISORIES = "ActiveMQ.Advisory.";
     private static final Set<CheckType> READS = Set.of(CheckType.CONSUME, CheckType.BROWSE);
     private static final Set<CheckType> OF_TEMPORARY_QUEUES = Set.of(
             CheckType.CREATE_ADDRESS,
@@ -100,10 +104,14 @@ public final class Permissions {
         var wildcards = configuration.getWildcardConfiguration();
         var notifications = configuration.getManagementNotificationAddress().toString();
         if (!wildcards.isWild(address)) {
-            return address.equals(notifications);
+            // without those of temporary destinations no client of ActiveMQ Classic connects
+            return address.equals(notifications)
+                    || (address.startsWith(ADVISORIES) && !address.startsWith(ADVISORIES + "Temp"));
         }
+        var wanted = new AddressPattern(address, wildcards);
         return Owners.spansAll(address, wildcards)
-                || new AddressPattern(address, wildcards).meets(new AddressPattern(notifications, wildcards));
+                || Stream.of(notifications, ADVISORIES + wildcards.getAnyWords())
+                        .anyMatch(told -> wanted.meets(new AddressPattern(told, wildcards)));
     }
 
     private static boolean isGranted(Credential credential, Set<Role> granted, CheckType permission) {
@@ -162,7 +170,7 @@ public final class Permissions {
      * temporary, but for the form of its name, and only who was told that name can use it.
      */
     private boolean isOfTemporaryQueue(CheckType permission, String address) {
-        if (!OF_TEMPORARY_QUEUES.contains(permission) || !Owners.isRandom(address)) {
+        if (!OF_TEMPORARY_QUEUES.contains(permission) || !(UUID.isUUID(address) || OpenWireUUIDUtil.isUUID(address))) {
             return false;
         }
         var known = server.get().getAddressInfo(SimpleString.of(address));

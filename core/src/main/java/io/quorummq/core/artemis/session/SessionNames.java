@@ -25,6 +25,10 @@ record SessionNames(
     }
 
     boolean reachesQueue(SimpleString name) {
+        if (security.owners().areSeveral()
+                && CompositeAddress.isFullyQualified(CompositeAddress.extractQueueName(name))) {
+            return false;
+        }
         var bound = server.getPostOffice().getBinding(name);
         if (bound != null) {
             return security.reaches(user, bound.getAddress());

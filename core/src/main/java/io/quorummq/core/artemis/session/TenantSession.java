@@ -35,6 +35,7 @@ import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.protocol.amqp.broker.ActiveMQProtonRemotingConnection;
 import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 import org.apache.activemq.artemis.spi.core.protocol.SessionCallback;
+import org.apache.activemq.artemis.utils.CompositeAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -182,8 +183,11 @@ public final class TenantSession extends ServerSessionImpl {
     private QueueConfiguration admitted(QueueConfiguration queue) throws ActiveMQException {
         var name = removePrefix(named(queue).getName());
         var address = removePrefix(queue.getAddress());
+
+        var isNested = admission.security().owners().areSeveral() && CompositeAddress.isFullyQualified(name);
         // the next leader would not know whose a random address is
-        if (!names.reachesQueue(name)
+        if (isNested
+                || !names.reachesQueue(name)
                 || (!names.tenant().isDefault() && queue.isDurable() && Owners.isRandom(address.toString()))) {
             throw names.missing(name);
         }

@@ -5,12 +5,15 @@ import io.quorummq.core.tenant.TenantName;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
 import org.apache.activemq.artemis.core.config.WildcardConfiguration;
-import org.apache.activemq.artemis.utils.OpenWireUUIDUtil;
-import org.apache.activemq.artemis.utils.UUID;
 
 /** Whose an address is: that of the tenant that its first word names, if there is one, else the default tenant's. */
 public final class Owners {
+    /** A UUID, or OpenWire's form. Artemis lets that begin with anything; here it becomes a match of settings, which is a pattern. */
+    private static final Pattern RANDOM =
+            Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}|ID:[\\w.-]{1,300}:\\d+:\\d+");
+
     private final Set<TenantName> tenants = ConcurrentHashMap.newKeySet();
     private final Map<String, TenantName> temporary = new ConcurrentHashMap<>();
 
@@ -29,7 +32,7 @@ public final class Owners {
 
     /** Whether clients make up such names, for what lasts as long as their connection. */
     public static boolean isRandom(String name) {
-        return UUID.isUUID(name) || OpenWireUUIDUtil.isUUID(name);
+        return RANDOM.matcher(name).matches();
     }
 
     /** Whether an address begins with a wildcard, and so stands for addresses of every tenant. */
@@ -39,7 +42,10 @@ public final class Owners {
 
     /** What the broker calls the queue that a client of this tenant names so. */
     public static String queueOf(TenantName tenant, String name) {
-        return isRandom(name) ? name : tenant.addressOf(tenant.nameOf(name));
+        // Artemis cuts off what stands before :: each time it copies a name
+        return tenant.isDefault() || isRandom(name)
+                ? name
+                : tenant.addressOf(tenant.nameOf(name).replace("::", ":_"));
     }
 
     void add(TenantName tenant) {

@@ -42,7 +42,7 @@ record ArtemisManagement(
     @Override
     public Move move(Move.Request request) {
         var move = new RunningMove(request, operator, transfers, nanoTime);
-        running.start(move);
+        running.start(move, operator.tenants().owners());
         return move.progress();
     }
 

@@ -34,9 +34,6 @@ final class TcpConnection extends AbstractConnection implements Connection.Upgra
     /** What a request counts for beside its bytes, so that small ones are bounded too. */
     private static final int REQUEST_BYTES = 4096;
 
-    /** For answers that nobody reads: a small receive can bring a megabyte. */
-    private static final int UNREAD_BYTES_MAX = 64 << 20;
-
     private final CmqEndPoint endPoint;
     private final InFlight inFlight;
     private final TcpSession session;
@@ -50,7 +47,7 @@ final class TcpConnection extends AbstractConnection implements Connection.Upgra
     private ByteBuffer input = BufferUtil.allocate(8192);
     private @Nullable ByteBuffer frame;
 
-    /** @param free what the requests of all connections may still take of the memory */
+    /** @param free what the frames of all connections may still take of the memory */
     record Bounds(int frameBytes, AtomicLong free) {
         private static final int AROUND_BODIES_BYTES = 64 << 10;
 
@@ -173,7 +170,9 @@ final class TcpConnection extends AbstractConnection implements Connection.Upgra
 
     private void send(byte[] message, Runnable whenGone) {
         var length = HEAD_BYTES + message.length;
-        if (held.addAndGet(length) > UNREAD_BYTES_MAX) {
+        // a small receive can bring a megabyte: when memory runs out, those go that are behind with reading
+        var isShort = bounds.free.addAndGet(-length) < 0;
+        if (held.getAndAdd(length) > HELD_BYTES_MAX && isShort) {
             close();
         }
         var bytes = ByteBuffer.allocate(length)
@@ -183,6 +182,7 @@ final class TcpConnection extends AbstractConnection implements Connection.Upgra
                 .put(message)
                 .flip();
         outgoing.add(new Outgoing(bytes, () -> {
+            bounds.free.addAndGet(length);
             release(length);
             whenGone.run();
         }));

@@ -14,6 +14,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -37,7 +38,7 @@ public final class TcpSession implements ClientConnection {
     private final Consumer<byte[]> unasked;
     private final Set<Runnable> watches = ConcurrentHashMap.newKeySet();
 
-    /** Where it has sent half messages, as it spells them. */
+    /** Where it has sent half messages, in lower case. */
     private final Set<String> transactional = ConcurrentHashMap.newKeySet();
 
     private volatile @Nullable Credential login;
@@ -96,7 +97,7 @@ public final class TcpSession implements ClientConnection {
             var queue = parameters.getOrDefault("queueName", "");
             if (reply.outcome() == CmqError.SUCCESS
                     && parameters.containsKey("transaction")
-                    && transactional.add(queue)) {
+                    && transactional.add(queue.toLowerCase(Locale.ROOT))) {
                 relayQueries(caller, queue);
             }
             command.write(reply.members(), answer);
@@ -134,7 +135,7 @@ public final class TcpSession implements ClientConnection {
                         Map.of("queueName", queue, "pollingWaitSeconds", "30")),
                 (reply, bug) -> {
                     if (bug != null || reply.outcome() == CmqError.QUEUE_NOT_FOUND) {
-                        transactional.remove(queue);
+                        transactional.remove(queue.toLowerCase(Locale.ROOT));
                         return;
                     }
                     for (var query : JsonValues.objects(reply.members(), "queryList")) {

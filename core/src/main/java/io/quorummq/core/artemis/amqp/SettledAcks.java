@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.amqp;
 
+import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.core.persistence.StorageManager;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.core.transaction.impl.TransactionImpl;
@@ -17,6 +19,7 @@ import org.slf4j.LoggerFactory;
  */
 final class SettledAcks {
     private static final Logger LOG = LoggerFactory.getLogger(SettledAcks.class);
+    private static final String NO_REFERENCE = "AMQ229027";
 
     private final AMQPConnectionContext connection;
     private final AMQPSessionCallback session;
@@ -30,7 +33,7 @@ final class SettledAcks {
 
     void add(ServerConsumer consumer, Message message) throws Exception {
         if (open == null) {
-            open = new TransactionImpl(session.getStorageManager()).setAsync(true);
+            open = new Shared(session.getStorageManager()).setAsync(true);
             connection.afterFlush(afterRead);
         }
         consumer.individualAcknowledge(open, message.getMessageID());
@@ -50,6 +53,20 @@ final class SettledAcks {
             LOG.warn("Acknowledged messages will be delivered again: {}", e.toString());
         } finally {
             session.resetContext(before);
+        }
+    }
+
+    /** An acknowledgement whose message is gone has written nothing, and must not undo the others. */
+    private static final class Shared extends TransactionImpl {
+        Shared(StorageManager storage) {
+            super(storage);
+        }
+
+        @Override
+        public void markAsRollbackOnly(ActiveMQException reason) {
+            if (!String.valueOf(reason.getMessage()).startsWith(NO_REFERENCE)) {
+                super.markAsRollbackOnly(reason);
+            }
         }
     }
 }

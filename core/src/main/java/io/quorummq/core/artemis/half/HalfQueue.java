@@ -34,6 +34,7 @@ import org.apache.activemq.artemis.core.persistence.impl.journal.LargeServerMess
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.core.server.impl.RoutingContextImpl;
+import org.apache.activemq.artemis.core.settings.impl.AddressFullMessagePolicy;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.core.transaction.impl.TransactionImpl;
 import org.slf4j.Logger;
@@ -269,7 +270,7 @@ final class HalfQueue implements HalfMessages {
         List.copyOf(polls).forEach(this::serve);
         for (var listener : checkBacks.listeners()) {
             var replies = listener.replyTo().isEmpty() ? null : server.locateQueue(listener.replyTo());
-            if (replies != null && replies.getName().equals(replies.getAddress()) && replies.getConsumerCount() > 0) {
+            if (replies != null && hears(replies)) {
                 askAt(replies, checkBacks.ask(listener, AT_A_LOOK_MAX, clock.millis()));
             }
         }
@@ -283,6 +284,21 @@ final class HalfQueue implements HalfMessages {
                     givenUp.get(0).sender.account());
             givenUp.forEach(this::rollBack);
         }
+    }
+
+    /** A question that would not arrive must not count. */
+    private boolean hears(Queue replies) {
+        var pages = replies.getPagingStore();
+        var isFull = pages != null
+                && (pages.getAddressFullMessagePolicy() == AddressFullMessagePolicy.PAGE
+                        ? pages.isPageFull()
+                        : pages.isFull());
+        return replies.getName().equals(replies.getAddress())
+                && replies.getConsumerCount() > 0
+                && replies.getFilter() == null
+                && replies.isEnabled()
+                && !isFull
+                && !server.getPagingManager().isDiskFull();
     }
 
     private void askAt(Queue replies, List<HalfMessage> due) {

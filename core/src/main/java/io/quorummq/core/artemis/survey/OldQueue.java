@@ -36,7 +36,9 @@ public record OldQueue(String name, String address, Kind kind, boolean isForCmq,
                         && queue.getName().equals(queue.getAddress())
                         && !Boolean.TRUE.equals(queue.isLastValue())
                         && queue.getLastValueKey() == null
-                        && QueueAddress.nameOf(queue.getName()).isPresent(),
+                        && QueueAddress.nameOf(queue.getName())
+                                .filter(named -> named.tenant().isDefault())
+                                .isPresent(),
                 messages);
     }
 

@@ -28,7 +28,13 @@ final class RulesArchitectureTest {
         var imported = new ClassFileImporter()
                 .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
                 .importPackages(rules);
-        var known = Stream.of("java..", "org.jspecify..", "io.quorummq.core", "io.quorummq.core.message", rules);
+        var known = Stream.of(
+                "java..",
+                "org.jspecify..",
+                "io.quorummq.core",
+                "io.quorummq.core.message",
+                "io.quorummq.core.tenant",
+                rules);
 
         classes()
                 .should()

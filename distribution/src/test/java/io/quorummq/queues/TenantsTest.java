@@ -37,6 +37,7 @@ import org.apache.activemq.artemis.core.transaction.impl.XidImpl;
 import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
 import org.apache.qpid.protonj2.client.Client;
 import org.apache.qpid.protonj2.client.ConnectionOptions;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -197,7 +198,7 @@ final class TenantsTest {
                     .isInstanceOf(JMSException.class);
         }
         var session = other.session(client);
-        catchThrowable(() -> session.createProducer(session.createQueue(other.address("DLQ::") + owner.address("here")))
+        attempt(() -> session.createProducer(session.createQueue(other.address("DLQ::") + owner.address("here")))
                 .send(session.createTextMessage("x")));
         assertThat(owner.call("DescribeOverview").number("messages")).isZero();
     }
@@ -276,7 +277,7 @@ final class TenantsTest {
         var foreign = other.session(client);
         for (var temporary : List.of(session.createTemporaryQueue(), session.createTemporaryTopic())) {
             var consumer = session.createConsumer(temporary);
-            catchThrowable(() -> foreign.createProducer(temporary).send(foreign.createTextMessage("foreign")));
+            attempt(() -> foreign.createProducer(temporary).send(foreign.createTextMessage("foreign")));
             session.createProducer(temporary).send(session.createTextMessage("own"));
             assertThat(text(consumer)).isEqualTo("own");
         }
@@ -356,8 +357,7 @@ final class TenantsTest {
                     .hasMessageContaining("there is no address");
             for (var depth = 0; depth < 8; depth++) {
                 var name = user.address("x::").repeat(depth) + other.address("q");
-                catchThrowable(
-                        () -> core.createQueue(QueueConfiguration.of(name).setAddress(user.address("x"))));
+                attempt(() -> core.createQueue(QueueConfiguration.of(name).setAddress(user.address("x"))));
             }
         }
         shared.node.restartAfter(Duration.ZERO);
@@ -411,5 +411,10 @@ final class TenantsTest {
 
     private static String text(MessageConsumer consumer) throws JMSException {
         return ((TextMessage) consumer.receive(PATIENCE)).getText();
+    }
+
+    /** Clients differ in whether they hear of a refusal; what counts is that it has no effect. */
+    private static void attempt(ThrowingCallable deed) {
+        var unused = catchThrowable(deed);
     }
 }

@@ -13,12 +13,12 @@ import java.util.regex.Pattern;
 
 /**
  * The first release (commit 1841587) as it was installed. Its own jars, launcher and templates are test data; the libraries are those
- * of today's distribution, and those for servlets, which only tests have.
+ * of today's distribution, and those for servlets and Ratis' metrics, which only tests have.
  */
 public final class OldRelease {
     private static final String OWN_CLASSES = "io/quorummq/";
-    private static final Pattern OF_SERVLETS = Pattern.compile(
-            "(jakarta\\.servlet-api|jetty-(ee10-servlet|security|session)|jersey-container-servlet(-core)?)-\\d.*\\.jar");
+    private static final Pattern ONLY_IN_TESTS = Pattern.compile(
+            "(jakarta\\.servlet-api|jetty-(ee10-servlet|security|session)|jersey-container-servlet(-core)?|ratis-metrics-default)-\\d.*\\.jar");
 
     private OldRelease() {}
 
@@ -44,7 +44,7 @@ public final class OldRelease {
         }
         for (var entry : List.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))) {
             var jar = Path.of(entry);
-            if (OF_SERVLETS.matcher(jar.getFileName().toString()).matches()) {
+            if (ONLY_IN_TESTS.matcher(jar.getFileName().toString()).matches()) {
                 Files.createSymbolicLink(lib.resolve(jar.getFileName()), jar);
             }
         }

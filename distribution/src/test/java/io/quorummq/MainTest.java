@@ -51,6 +51,7 @@ final class MainTest {
                         "connections",
                         "definitions",
                         "credential",
+                        "tenant",
                         "cluster",
                         "backup",
                         "restore",

@@ -2,8 +2,6 @@
 package io.quorummq.admin;
 
 import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.core.instrument.MultiGauge;
-import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.binder.jvm.ClassLoaderMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
@@ -14,7 +12,6 @@ import io.micrometer.core.instrument.binder.system.UptimeMetrics;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.quorummq.core.queue.Broker;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -26,24 +23,17 @@ import org.jspecify.annotations.Nullable;
  * only while somebody asks.
  */
 public final class Metrics implements AutoCloseable {
-    private static final int QUEUES_MAX = 2_000;
-
     private final Supplier<Optional<Broker>> active;
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final List<Runnable> refreshes = new CopyOnWriteArrayList<>();
 
-    private final MultiGauge others;
-    private final QueueMeters queues = new QueueMeters(registry);
+    private final QueueMetrics queues = new QueueMetrics();
     private final TimeMeters times = new TimeMeters(registry);
-    private final TenantMeters tenants = new TenantMeters(registry);
     private @Nullable JvmGcMetrics collections;
 
     /** @param active the broker whose queues are counted, while there is one */
     public Metrics(Supplier<Optional<Broker>> active) {
         this.active = active;
-        this.others = MultiGauge.builder("quorummq.other.queue.messages")
-                .description("Messages of a stored queue that CMQ callers do not see, such as a subscription")
-                .register(registry);
     }
 
     /** Where the parts of the node keep their own figures. */
@@ -63,11 +53,9 @@ public final class Metrics implements AutoCloseable {
             bindProcess(collections);
         }
         var broker = active.get();
-        countQueues(broker);
         times.refresh(broker);
-        tenants.refresh(broker);
         refreshes.forEach(Runnable::run);
-        return registry.scrape();
+        return registry.scrape() + queues.scrape(broker);
     }
 
     private void bindProcess(JvmGcMetrics gc) {
@@ -80,27 +68,12 @@ public final class Metrics implements AutoCloseable {
         new UptimeMetrics().bindTo(registry);
     }
 
-    private void countQueues(Optional<Broker> leading) {
-        leading.ifPresentOrElse(broker -> queues.refresh(broker.inventory("")), queues::clear);
-        others.register(leading.map(Metrics::countOthers).orElse(List.of()), true);
-    }
-
-    private static List<MultiGauge.Row<?>> countOthers(Broker broker) {
-        var rows = new ArrayList<MultiGauge.Row<?>>();
-        for (var queue : broker.otherQueues()) {
-            if (rows.size() < QUEUES_MAX) {
-                rows.add(MultiGauge.Row.of(
-                        Tags.of("queue", queue.name(), "address", queue.address()), queue.messages()));
-            }
-        }
-        return rows;
-    }
-
     @Override
     public void close() {
         if (collections != null) {
             collections.close();
         }
+        queues.close();
         registry.close();
     }
 }

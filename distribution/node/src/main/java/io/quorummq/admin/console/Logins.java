@@ -46,8 +46,19 @@ public final class Logins {
         refusals = new Refusals("Console login", clock);
     }
 
-    /** Completes with the token. The refusal does not say whether the user exists; the log does. */
+    /** Completes with the token. */
     CompletableFuture<String> logIn(String user, String password, String address) {
+        var key = check(user, password, address);
+        var bytes = new byte[TOKEN_BYTES];
+        random.nextBytes(bytes);
+        var token = HexFormat.of().formatHex(bytes);
+        Audit.log(user, "login to the console from " + address);
+        return sessions.begin(Session.of(token, user, key, clock.instant().plus(lifetime)))
+                .thenApply(begun -> token);
+    }
+
+    /** Answers the stored key that fits. The refusal does not say whether the user exists; the log does. */
+    private String check(String user, String password, String address) {
         if (!throttle.allows(address, OneLine.of(user, USER_CHARACTERS_MAX))) {
             refusals.addOnce(user, address, "too many attempts");
             throw new ConsoleException(
@@ -61,12 +72,7 @@ public final class Logins {
             throw new ConsoleException(HttpStatus.UNAUTHORIZED_401, "The user or the key is wrong.");
         }
         throttle.succeeded(address, user);
-        var bytes = new byte[TOKEN_BYTES];
-        random.nextBytes(bytes);
-        var token = HexFormat.of().formatHex(bytes);
-        Audit.log(user, "login to the console from " + address);
-        return sessions.begin(Session.of(token, user, key.get(), clock.instant().plus(lifetime)))
-                .thenApply(begun -> token);
+        return key.get();
     }
 
     /** The credential as it is now, so that a change of roles counts at once. */

@@ -17,7 +17,6 @@ import jakarta.jms.Session;
 import jakarta.jms.TextMessage;
 import java.io.IOException;
 import java.net.Socket;
-import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -97,16 +96,6 @@ final class TenantsTest {
         }
         assertThat(shared.user("default", "").list("DescribeQueues", "queueList", "queueName"))
                 .noneMatch(name -> name.contains("orders"));
-        try (var page = URI.create("http://127.0.0.1:" + shared.node.port(Port.ADMIN) + "/metrics")
-                .toURL()
-                .openStream()) {
-            var first = both.get(0).tenant;
-            assertThat(new String(page.readAllBytes(), UTF_8))
-                    .contains(
-                            "quorummq_tenant_used{resource=\"queues\",tenant=\"" + first + "\"} 2",
-                            "quorummq_tenant_limit{resource=\"queues\",tenant=\"" + first + "\"} 7",
-                            "quorummq_queue_messages{queue=\"" + first + ".orders\",state=\"leased\"} 1");
-        }
     }
 
     @Test

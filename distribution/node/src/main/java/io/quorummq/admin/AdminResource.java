@@ -1,24 +1,36 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.admin;
 
+import io.quorummq.admin.console.ConsoleException;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.Path;
+import jakarta.ws.rs.container.ContainerRequestContext;
 import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.Response.Status;
+import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import org.eclipse.jetty.server.Request;
 
 /** What stands at which path of the admin port. */
 @Path("/")
 public final class AdminResource {
     private static final String JSON = "application/json";
+    private static final String TEXT = "text/plain; charset=utf-8";
     private static final String PROMETHEUS = "text/plain; version=0.0.4; charset=utf-8";
 
     private final Health health;
-    private final Supplier<String> metrics;
+    private final Optional<Supplier<String>> publicMetrics;
+    private final Function<Request, String> privateMetrics;
 
-    AdminResource(Health health, Supplier<String> metrics) {
+    AdminResource(
+            AdminSettings settings,
+            Health health,
+            Supplier<String> publicMetrics,
+            Function<Request, String> privateMetrics) {
         this.health = health;
-        this.metrics = metrics;
+        this.publicMetrics = settings.areMetricsPublic() ? Optional.of(publicMetrics) : Optional.empty();
+        this.privateMetrics = privateMetrics;
     }
 
     /** Whether the process answers. */
@@ -46,7 +58,27 @@ public final class AdminResource {
     @GET
     @Path("metrics")
     public Response metrics() {
-        return answer(Status.OK, PROMETHEUS, metrics.get());
+        return publicMetrics
+                .map(metrics -> answer(Status.OK, PROMETHEUS, metrics.get()))
+                .orElseGet(() -> answer(
+                        Status.FORBIDDEN,
+                        TEXT,
+                        "'public-metrics' is false here: ask for /metrics/private, with a login.\n"));
+    }
+
+    /** Those that the credential of the request may see. */
+    @GET
+    @Path("metrics/private")
+    public Response privateMetrics(ContainerRequestContext context) {
+        try {
+            return answer(Status.OK, PROMETHEUS, privateMetrics.apply((Request)
+                    context.getProperty(Request.class.getName())));
+        } catch (ConsoleException refusal) {
+            return Response.fromResponse(
+                            answer(Status.fromStatusCode(refusal.status()), TEXT, refusal.getMessage() + "\n"))
+                    .header("WWW-Authenticate", "Basic realm=\"QuorumMQ\", charset=\"UTF-8\"")
+                    .build();
+        }
     }
 
     /** Says what there is. */
@@ -57,7 +89,7 @@ public final class AdminResource {
                 Status.NOT_FOUND,
                 JSON,
                 "{\"error\":\"no such page\",\"pages\":"
-                        + "[\"/health/live\",\"/health/ready\",\"/health/leader\",\"/metrics\",\"/console/\"]}");
+                        + "[\"/health/live\",\"/health/ready\",\"/health/leader\",\"/metrics\",\"/metrics/private\",\"/console/\"]}");
     }
 
     private static Response health(String name, boolean isSo) {

@@ -10,6 +10,7 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.HttpMethod;
@@ -43,15 +44,26 @@ public final class AdminServer implements AutoCloseable {
     private final ServerConnector plain;
     private final @Nullable ServerConnector secure;
 
+    /** Without a console, and with the same metrics for everybody. */
+    public AdminServer(AdminSettings settings, Health health, Supplier<String> metrics) {
+        this(settings, health, metrics, anybody -> metrics.get(), (request, response, callback) -> false);
+    }
+
     /**
      * Not yet listening.
      *
      * @param metrics gives Prometheus' text format
+     * @param privateMetrics the same for the login of a request
      * @param console is asked first, and must not keep the thread
      */
-    public AdminServer(AdminSettings settings, Health health, Supplier<String> metrics, Request.Handler console) {
+    public AdminServer(
+            AdminSettings settings,
+            Health health,
+            Supplier<String> metrics,
+            Function<Request, String> privateMetrics,
+            Request.Handler console) {
         this.settings = settings;
-        var resources = new JerseyResources(new AdminResource(health, metrics));
+        var resources = new JerseyResources(new AdminResource(settings, health, metrics, privateMetrics));
         plain = connector(new Routes(console, resources), settings.port(), null);
         secure = settings.https()
                 .map(https -> connector(

@@ -16,8 +16,9 @@ import org.eclipse.jetty.util.ssl.SslContextFactory;
  *
  * @param https a second port, with TLS
  * @param session how long a login to the console lasts
+ * @param areMetricsPublic whether there are any without a login
  */
-public record AdminSettings(String host, int port, Optional<Https> https, Duration session) {
+public record AdminSettings(String host, int port, Optional<Https> https, Duration session, boolean areMetricsPublic) {
     private static final Duration USUAL_SESSION = Duration.ofHours(8);
 
     /** What holds where {@code broker.xml} says nothing. */
@@ -25,7 +26,7 @@ public record AdminSettings(String host, int port, Optional<Https> https, Durati
 
     /** Without TLS. */
     public AdminSettings(String host, int port) {
-        this(host, port, Optional.empty(), USUAL_SESSION);
+        this(host, port, Optional.empty(), USUAL_SESSION, true);
     }
 
     /** The settings that these properties spell; refuses unknown keys and what is no port. */
@@ -40,7 +41,8 @@ public record AdminSettings(String host, int port, Optional<Https> https, Durati
                         "session-seconds",
                         USUAL_SESSION,
                         60,
-                        Duration.ofDays(30).toSeconds()));
+                        Duration.ofDays(30).toSeconds()),
+                read.isTrue("public-metrics", true));
         read.refuseUnknown();
         return settings;
     }

@@ -11,7 +11,9 @@ import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
 import io.micrometer.core.instrument.binder.system.UptimeMetrics;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.quorummq.core.credential.Credential;
 import io.quorummq.core.queue.Broker;
+import io.quorummq.core.tenant.TenantName;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -27,7 +29,8 @@ public final class Metrics implements AutoCloseable {
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final List<Runnable> refreshes = new CopyOnWriteArrayList<>();
 
-    private final QueueMetrics queues = new QueueMetrics();
+    private final QueueMetrics ofDefault = new QueueMetrics();
+    private final QueueMetrics ofAll = new QueueMetrics();
     private final TimeMeters times = new TimeMeters(registry);
     private @Nullable JvmGcMetrics collections;
 
@@ -46,16 +49,37 @@ public final class Metrics implements AutoCloseable {
         refreshes.add(refresh);
     }
 
-    /** Everything, as of now. */
+    /** The node's figures and the default tenant's queues, as of now. */
     public synchronized String scrape() {
+        var broker = active.get();
+        return ofNode(broker) + ofDefault.of(TenantName.DEFAULT, "", broker);
+    }
+
+    /** What this credential may see: an operator everything, another tenant than the default one its queues alone. */
+    public String scrapeFor(Credential user) {
+        var broker = active.get();
+        if (broker.flatMap(Broker::tenants)
+                .filter(tenants -> tenants.isOperator(user.secretId()))
+                .isPresent()) {
+            return ofEverything(broker);
+        }
+        try (var own = new QueueMetrics()) {
+            return (user.tenant().isDefault() ? ofNode(broker) : "") + own.of(user.tenant(), user.secretId(), broker);
+        }
+    }
+
+    private synchronized String ofEverything(Optional<Broker> broker) {
+        return ofNode(broker) + ofAll.ofAll(broker);
+    }
+
+    private synchronized String ofNode(Optional<Broker> broker) {
         if (collections == null) {
             collections = new JvmGcMetrics();
             bindProcess(collections);
         }
-        var broker = active.get();
         times.refresh(broker);
         refreshes.forEach(Runnable::run);
-        return registry.scrape() + queues.scrape(broker);
+        return registry.scrape();
     }
 
     private void bindProcess(JvmGcMetrics gc) {
@@ -73,7 +97,8 @@ public final class Metrics implements AutoCloseable {
         if (collections != null) {
             collections.close();
         }
-        queues.close();
+        ofDefault.close();
+        ofAll.close();
         registry.close();
     }
 }

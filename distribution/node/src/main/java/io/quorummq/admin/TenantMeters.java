@@ -7,10 +7,12 @@ import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.quorummq.core.queue.Broker;
+import io.quorummq.core.tenant.TenantName;
 import io.quorummq.core.tenant.Tenants;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** What each tenant uses, and may use. */
 final class TenantMeters {
@@ -25,12 +27,11 @@ final class TenantMeters {
     }
 
     /** Shows none on a node that does not lead. */
-    void refresh(Optional<Broker> leading) {
+    void refresh(Optional<Broker> leading, Predicate<TenantName> wanted) {
         shown.forEach(registry::remove);
         shown.clear();
-        tenants = leading.flatMap(Broker::tenants)
-                .map(all -> all.figures(any -> true))
-                .orElse(List.of());
+        tenants =
+                leading.flatMap(Broker::tenants).map(all -> all.figures(wanted)).orElse(List.of());
         for (var figures : tenants) {
             var tags = Tags.of("tenant", figures.tenant().name().value());
             gauge("quorummq.tenant.messages", "Messages in all queues of a tenant", tags, figures.messages());

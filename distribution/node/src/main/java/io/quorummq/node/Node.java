@@ -7,6 +7,7 @@ import io.quorummq.admin.AdminSettings;
 import io.quorummq.admin.Health;
 import io.quorummq.admin.Metrics;
 import io.quorummq.admin.console.ActionCalls;
+import io.quorummq.admin.console.BasicLogins;
 import io.quorummq.admin.console.ClusterCalls;
 import io.quorummq.admin.console.Console;
 import io.quorummq.admin.console.Logins;
@@ -93,12 +94,18 @@ public final class Node implements AutoCloseable {
                     metrics.registry());
             member.pushTo(pusher);
             var adminSettings = AdminSettings.of(configuration.pluginSettings(new AdminPlugin()));
+            var logins = new Logins(member.credentials(), member.sessions(), adminSettings.session(), wall, random);
             console = new Console(
                     shard.id().groupId(),
-                    new Logins(member.credentials(), member.sessions(), adminSettings.session(), wall, random),
+                    logins,
                     new ActionCalls(requests),
                     new ClusterCalls(member::ask, configuration.hasPermissions(), random));
-            admin = new AdminServer(adminSettings, new NodeHealth(), metrics::scrape, console);
+            admin = new AdminServer(
+                    adminSettings,
+                    new NodeHealth(),
+                    metrics::scrape,
+                    request -> metrics.scrapeFor(new BasicLogins(logins).userOf(request)),
+                    console);
             housekeeping = new Housekeeping(member.duties());
             member.credentials().onRemoved(this::closeConnectionsOf);
         } catch (RuntimeException e) {

@@ -14,16 +14,12 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.Map;
 import java.util.function.Supplier;
-import org.eclipse.jetty.server.Request;
 import org.junit.jupiter.api.Test;
 
 final class AdminServerTest {
-    private static final Request.Handler NO_CONSOLE = (request, response, callback) -> false;
-
     @Test
     void aNodeThatFollowsIsReadyButNotLeader() throws Exception {
-        try (var server = new AdminServer(
-                new AdminSettings("127.0.0.1", freePort()), new Following(), () -> "m 1\n", NO_CONSOLE)) {
+        try (var server = new AdminServer(new AdminSettings("127.0.0.1", freePort()), new Following(), () -> "m 1\n")) {
             server.start();
 
             assertThat(get(server, "GET", "/health/live").statusCode()).isEqualTo(200);
@@ -50,8 +46,7 @@ final class AdminServerTest {
         Supplier<String> broken = () -> {
             throw new IllegalStateException("no figures");
         };
-        try (var server =
-                new AdminServer(new AdminSettings("127.0.0.1", freePort()), new Following(), broken, NO_CONSOLE)) {
+        try (var server = new AdminServer(new AdminSettings("127.0.0.1", freePort()), new Following(), broken)) {
             server.start();
             try (var socket = new Socket(
                     InetAddress.getLoopbackAddress(), server.endpoint().getPort())) {
@@ -72,7 +67,8 @@ final class AdminServerTest {
         assertThatThrownBy(() -> AdminSettings.of(Map.of("prot", "1")))
                 .isInstanceOf(ConfigurationException.class)
                 .hasMessageContaining("'prot'")
-                .hasMessageContaining("[host, https-port, key-store, key-store-password, port, session-seconds]");
+                .hasMessageContaining(
+                        "[host, https-port, key-store, key-store-password, port, public-metrics, session-seconds]");
         assertThatThrownBy(() -> AdminSettings.of(Map.of("port", "0")))
                 .isInstanceOf(ConfigurationException.class)
                 .hasMessageContaining("'0'; allowed: 1 to 65535");

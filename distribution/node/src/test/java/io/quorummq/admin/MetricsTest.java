@@ -146,7 +146,7 @@ final class MetricsTest {
 
         @Override
         public Inventory inventory(String account) {
-            return new FixedInventory(List.of());
+            return new FixedInventory(List.of(FixedInventory.queue("reader.all", 7)));
         }
 
         @Override

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.admin.console;
 
-/** A request of the page that is refused, with its HTTP status and a sentence for the person at the browser. */
-final class ConsoleException extends RuntimeException {
+/** A request that is refused, with its HTTP status and a sentence for the person at the browser. */
+public final class ConsoleException extends RuntimeException {
     private final int status;
 
     ConsoleException(int status, String sentence) {
@@ -10,7 +10,7 @@ final class ConsoleException extends RuntimeException {
         this.status = status;
     }
 
-    int status() {
+    public int status() {
         return status;
     }
 }

@@ -3,11 +3,9 @@ package io.quorummq.admin.console;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.eclipse.jetty.http.HttpCookie;
@@ -30,13 +28,7 @@ record Exchange(Request request, Response response, Callback callback, String co
             + " require-trusted-types-for 'script'";
 
     Site site() {
-        var connection = request.getConnectionMetaData();
-        // Of the connection: a request can claim any scheme in its first line.
-        var isTls = connection.getConnection().getEndPoint().isSecure();
-        return new Site(
-                isTls,
-                ((InetSocketAddress) connection.getRemoteSocketAddress()).getAddress(),
-                Objects.requireNonNullElse(request.getHeaders().get(HttpHeader.HOST), ""));
+        return Site.of(request);
     }
 
     void requireMethod(String... allowed) {

@@ -57,6 +57,12 @@ public final class Logins {
                 .thenApply(begun -> token);
     }
 
+    /** Without a session. */
+    Credential userWith(String user, String password, String address) {
+        check(user, password, address);
+        return credentials.find(user).orElseThrow(Logins::wrongLogin);
+    }
+
     /** Answers the stored key that fits. The refusal does not say whether the user exists; the log does. */
     private String check(String user, String password, String address) {
         if (!throttle.allows(address, OneLine.of(user, USER_CHARACTERS_MAX))) {
@@ -69,7 +75,7 @@ public final class Logins {
                 keys.stream().filter(stored -> passwords.isOf(stored, password)).findFirst();
         if (key.isEmpty()) {
             refusals.add(user, address, () -> keys.isEmpty() ? "there is no such credential" : "the key is wrong");
-            throw new ConsoleException(HttpStatus.UNAUTHORIZED_401, "The user or the key is wrong.");
+            throw wrongLogin();
         }
         throttle.succeeded(address, user);
         return key.get();
@@ -89,6 +95,10 @@ public final class Logins {
 
     CompletableFuture<Void> logOut(String token) {
         return sessions.end(Session.idOf(token));
+    }
+
+    private static ConsoleException wrongLogin() {
+        return new ConsoleException(HttpStatus.UNAUTHORIZED_401, "The user or the key is wrong.");
     }
 
     private static ConsoleException noSession() {

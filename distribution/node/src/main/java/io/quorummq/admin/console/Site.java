@@ -2,8 +2,12 @@
 package io.quorummq.admin.console;
 
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.Objects;
 import java.util.regex.Pattern;
+import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.HttpStatus;
+import org.eclipse.jetty.server.Request;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,9 +19,23 @@ record Site(boolean isTls, InetAddress client, String host) {
     /** Never looked up: a name that somebody else's DNS points at this machine is not this site. */
     private static final Pattern LOOPBACK = Pattern.compile("(?i)(localhost|127(\\.\\d{1,3}){3}|\\[::1])(:\\d{1,5})?");
 
+    static Site of(Request request) {
+        var connection = request.getConnectionMetaData();
+        // Of the connection: a request can claim any scheme in its first line.
+        var isTls = connection.getConnection().getEndPoint().isSecure();
+        return new Site(
+                isTls,
+                ((InetSocketAddress) connection.getRemoteSocketAddress()).getAddress(),
+                Objects.requireNonNullElse(request.getHeaders().get(HttpHeader.HOST), ""));
+    }
+
     /** Keys and messages do not cross a network in the clear. With TLS, Jetty holds the host against the certificate. */
+    boolean isPrivate() {
+        return isTls || (client.isLoopbackAddress() && LOOPBACK.matcher(host).matches());
+    }
+
     void requirePrivate() {
-        if (!isTls && !(client.isLoopbackAddress() && LOOPBACK.matcher(host).matches())) {
+        if (!isPrivate()) {
             throw new ConsoleException(
                     HttpStatus.FORBIDDEN_403,
                     "The console is closed here: without TLS it answers on the node's own machine alone, as"

@@ -1,0 +1,51 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.admin.console;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.quorummq.core.credential.Credential;
+import java.util.Base64;
+import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.http.HttpStatus;
+import org.eclipse.jetty.server.Request;
+
+/** HTTP's Basic login, for programs that keep no session. It is served where the console is, and throttled together with it. */
+public record BasicLogins(Logins logins) {
+    private static final String SCHEME = "Basic ";
+
+    /** Whose request this is; throws {@link ConsoleException} if nobody's. */
+    public Credential userOf(Request request) {
+        var site = Site.of(request);
+        if (!site.isPrivate()) {
+            throw new ConsoleException(
+                    HttpStatus.FORBIDDEN_403,
+                    "Without TLS a login is taken on the node's own machine alone, as localhost or 127.0.0.1."
+                            + " Use 'https-port' of AdminPlugin in broker.xml.");
+        }
+        var header = String.valueOf(request.getHeaders().get(HttpHeader.AUTHORIZATION));
+        var login = header.regionMatches(true, 0, SCHEME, 0, SCHEME.length())
+                ? decode(header.substring(SCHEME.length()).strip())
+                : "";
+        var colon = login.indexOf(':');
+        if (colon < 0) {
+            throw noLogin();
+        }
+        return logins.userWith(
+                login.substring(0, colon),
+                login.substring(colon + 1),
+                site.client().getHostAddress());
+    }
+
+    private static String decode(String base64) {
+        try {
+            return new String(Base64.getDecoder().decode(base64), UTF_8);
+        } catch (IllegalArgumentException notBase64) {
+            throw noLogin();
+        }
+    }
+
+    private static ConsoleException noLogin() {
+        return new ConsoleException(
+                HttpStatus.UNAUTHORIZED_401, "This page needs a Basic login: secretId and secretKey.");
+    }
+}

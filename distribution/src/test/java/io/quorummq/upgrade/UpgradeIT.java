@@ -3,6 +3,7 @@ package io.quorummq.upgrade;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorummq.cluster.ClusterStatus;
@@ -112,6 +113,7 @@ final class UpgradeIT {
         install(n2, today);
         letLead(n3);
         assertThat(levels().inForce()).isEqualTo(1);
+        whatTheOldLeaderWouldMisreadIsNotDone();
 
         install(n3, today);
         await().atMost(PATIENCE)
@@ -128,6 +130,24 @@ final class UpgradeIT {
         load.drain(PATIENCE);
         history.verdict().requireSound();
         assertThat(cluster.command(n1, "cluster", "verify").exitCode()).isZero();
+    }
+
+    /** It knows neither parameter, and would deliver both messages at once, in the default tenant's queue. */
+    private void whatTheOldLeaderWouldMisreadIsNotDone() throws Exception {
+        try (var cmq = cluster.cmq(n1)) {
+            cmq.createQueue("misread", Map.of()).join();
+            var sends = Map.of("transaction", "1", "tenant", "acme").entrySet().stream()
+                    .map(known -> cmq.call(
+                            "SendMessage",
+                            Map.of("queueName", "misread", "msgBody", "x", known.getKey(), known.getValue())))
+                    .toList();
+
+            assertThat(sends)
+                    .allSatisfy(send -> assertThatThrownBy(send::join).hasMessageContaining("nothing was done"));
+            assertThat(cmq.answer("GetQueueAttributes", Map.of("queueName", "misread"))
+                            .number("activeMsgNum"))
+                    .isZero();
+        }
     }
 
     /** Stops the node, gives it another version, and starts it again. */

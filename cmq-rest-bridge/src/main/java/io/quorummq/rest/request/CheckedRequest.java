@@ -12,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -27,6 +28,11 @@ import java.util.stream.Collectors;
 public record CheckedRequest(
         long id, long clientRequestId, String action, Map<String, String> parameters, String host, Duration waited) {
     private static final byte VERSION = 1;
+
+    /** The same bytes, which an older leader refuses: it would pass over {@code tenant} and {@code transaction}, and do harm. */
+    private static final byte STRICT_VERSION = 2;
+
+    private static final Set<String> NO_TRANSACTION = Set.of("", "0", "false");
 
     /** What proved who sent the request; no other node has a use for it. */
     private static final Set<String> PROOF = Set.of("Signature", "SignatureMethod", "Timestamp", "Nonce");
@@ -61,7 +67,7 @@ public record CheckedRequest(
     public byte[] encode() {
         var bytes = new ByteArrayOutputStream(256);
         try (var out = new DataOutputStream(bytes)) {
-            out.writeByte(VERSION);
+            out.writeByte(version());
             out.writeLong(id);
             out.writeLong(clientRequestId);
             out.writeLong(waited.toMillis());
@@ -79,6 +85,13 @@ public record CheckedRequest(
         return bytes.toByteArray();
     }
 
+    private byte version() {
+        var isPlain = parameters.getOrDefault("tenant", "").isEmpty()
+                && NO_TRANSACTION.contains(
+                        parameters.getOrDefault("transaction", "").toLowerCase(Locale.ROOT));
+        return isPlain ? VERSION : STRICT_VERSION;
+    }
+
     private static void write(String text, DataOutputStream out) throws IOException {
         var bytes = text.getBytes(UTF_8);
         out.writeInt(bytes.length);
@@ -90,8 +103,9 @@ public record CheckedRequest(
         var in = ByteBuffer.wrap(bytes);
         try {
             var version = in.get();
-            if (version != VERSION) {
-                throw new IllegalArgumentException("a request of version " + version + "; this node knows " + VERSION);
+            if (version != VERSION && version != STRICT_VERSION) {
+                throw new IllegalArgumentException(
+                        "a request of version " + version + "; this node knows up to " + STRICT_VERSION);
             }
             var id = in.getLong();
             var clientRequestId = in.getLong();

@@ -6,7 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Nodes of different releases forward requests to each other: these bytes stay. */
 final class CheckedRequestTest {
@@ -33,5 +36,15 @@ final class CheckedRequestTest {
         var read = CheckedRequest.decode(HexFormat.of().parseHex(FORWARDED));
         assertThat(read).isEqualTo(request);
         assertThat(read.account()).isEqualTo("AKIDx");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"tenant, acme, 2", "tenant, '', 1", "transaction, 1, 2", "transaction, True, 2", "transaction, FALSE, 1"
+    })
+    void whatTheFirstReleaseWouldPassOverHasAVersionThatItRefuses(String name, String value, byte version) {
+        var request = new CheckedRequest(1, 0, "SendMessage", Map.of(name, value), "host");
+
+        assertThat(request.encode()).startsWith(version);
+        assertThat(CheckedRequest.decode(request.encode())).isEqualTo(request);
     }
 }

@@ -126,6 +126,20 @@ final class HalfMessagesTest {
     }
 
     @Test
+    void aSenderWhoseCommitsFindNoRoomIsNotTakenForSilent() {
+        var user = withQueue("firstQueryInterval=600 maxQueryCount=1");
+        var id = prepare(user, "x delaySeconds=3000");
+        shared.command("tenant set " + user.tenant + " maxDelayed=0");
+
+        for (var round = 0; round < 2; round++) {
+            shared.node.restartAfter(Duration.ofMinutes(11));
+            assertThat(user.list("ReceiveTransactionQuery queueName=q", "queryList", "msgId"))
+                    .containsExactly(id);
+            assertThat(confirm(user, id, "commit")).isEqualTo("6040/10750");
+        }
+    }
+
+    @Test
     void theyGoWithTheirQueueAndOtherQueuesTakeNone() {
         var user = withQueue("");
         var id = prepare(user, "x");

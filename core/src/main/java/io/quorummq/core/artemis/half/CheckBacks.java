@@ -51,6 +51,13 @@ final class CheckBacks {
                 half.sender.listener(), (same, own) -> own.remove(half) && own.isEmpty() ? null : own);
     }
 
+    /** The questions so far count no more. */
+    void forgive(HalfMessage half) {
+        remove(half);
+        half.queries = 0;
+        add(half);
+    }
+
     List<HalfMessage.Sender> listeners() {
         return List.copyOf(byListener.keySet());
     }

@@ -170,6 +170,17 @@ final class HalfQueue implements HalfMessages {
     }
 
     private CompletableFuture<Boolean> decide(HalfMessage half, boolean commits) {
+        try {
+            return storeDecision(half, commits);
+        } catch (CmqException refused) {
+            // its sender has answered, and that of TCP hears no refusal: it must not be rolled back for its silence
+            checkBacks.forgive(half);
+            Unattended.logFailure(write(half, tx -> journal.asked(tx, half)), "questions about " + half.id);
+            throw refused;
+        }
+    }
+
+    private CompletableFuture<Boolean> storeDecision(HalfMessage half, boolean commits) {
         var decision = write(commits, tx -> {
                     if (commits) {
                         enqueue(half, tx);

@@ -139,6 +139,19 @@ final class HalfMessagesTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"0", "none"})
+    void theyAreNotSwitchedOffWhileOneIsUndecided(String off) {
+        var user = withQueue("");
+        var id = prepare(user, "x");
+        var change = "SetQueueAttributes queueName=q transaction=" + off;
+
+        assertThat(user.outcome(change)).isEqualTo("4000/10110");
+
+        assertThat(confirm(user, id, "commit")).isEqualTo("ok");
+        assertThat(user.outcome(change)).isEqualTo("ok");
+    }
+
     @Test
     void theyGoWithTheirQueueAndOtherQueuesTakeNone() {
         var user = withQueue("");

@@ -65,6 +65,16 @@ public final class CmqQueue {
 
     private QueueAttributes changed(QueueRecord now, AttributeChanges changes, List<QueueRecord> all) {
         var after = changes.applyTo(now.attributes(), queues.limits());
+        // the decisions of JMS senders would be delivered as messages
+        if (Attribute.TRANSACTION.of(now.attributes()) > Attribute.TRANSACTION.of(after)) {
+            var undecided = broker.halfMessages(now).count();
+            if (undecided > 0) {
+                throw CmqError.PARAMETERS_ERROR.because(
+                        Attribute.TRANSACTION.parameter(),
+                        0,
+                        "1 until its " + undecided + " half messages are decided");
+            }
+        }
         return changes.changeDeadLetterPolicy() ? queues.withTarget(broker, now.name(), after, all) : after;
     }
 

@@ -41,6 +41,7 @@ public final class HalfEngine implements EnginePart, ActiveMQServerQueuePlugin {
     private final Map<Long, HalfQueue> queues = new ConcurrentHashMap<>();
     private final Map<Long, HalfMessage> loaded = new LinkedHashMap<>();
     private boolean isServing;
+    private volatile boolean isClosed;
     private @Nullable ScheduledFuture<?> next;
 
     public HalfEngine(ActiveMQServer server, EngineContext context, SendLimits limits, HeldAnswers answers) {
@@ -67,6 +68,9 @@ public final class HalfEngine implements EnginePart, ActiveMQServerQueuePlugin {
     private HalfQueue queueOf(GateQueue queue) {
         var halves = queues.computeIfAbsent(
                 queue.getID(), id -> new HalfQueue(server, queue, room, memory, context.clock()));
+        if (isClosed) {
+            halves.endPolls(new BrokerClosedException());
+        }
         lookRegularly();
         return halves;
     }
@@ -142,6 +146,7 @@ public final class HalfEngine implements EnginePart, ActiveMQServerQueuePlugin {
 
     @Override
     public void close() {
+        isClosed = true;
         synchronized (this) {
             isServing = false;
             if (next != null) {

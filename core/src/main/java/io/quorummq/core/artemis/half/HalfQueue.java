@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.half;
 
 import io.quorummq.core.CmqError;
 import io.quorummq.core.CmqException;
+import io.quorummq.core.artemis.half.QueryPolls.Poll;
 import io.quorummq.core.artemis.message.MessageMapper;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.send.CommittedSends;
@@ -22,7 +23,6 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -57,9 +57,7 @@ final class HalfQueue implements HalfMessages {
     private final Map<Long, HalfMessage> byId = new ConcurrentHashMap<>();
 
     private final Map<HalfMessage.Sender, HalfMessage> byName = new ConcurrentHashMap<>();
-    private final Set<Poll> polls = ConcurrentHashMap.newKeySet();
-
-    private record Poll(HalfMessage.Sender listener, int max, long endNanos, CompletableFuture<List<Query>> answer) {}
+    private final QueryPolls polls = new QueryPolls();
 
     private interface Write {
         void in(Transaction tx) throws Exception;
@@ -235,23 +233,21 @@ final class HalfQueue implements HalfMessages {
     @Override
     public CompletableFuture<List<Query>> queries(String account, int max, Duration wait) {
         return queue.rules().tenant().waiting(wait, () -> {
-            var answer = new CompletableFuture<List<Query>>();
-            var poll = new Poll(HalfMessage.Sender.ofCmq(account), max, System.nanoTime() + wait.toNanos(), answer);
-            polls.add(poll);
+            var poll = polls.begin(HalfMessage.Sender.ofCmq(account), max, wait);
             serve(poll);
-            return answer;
+            return poll.answer;
         });
     }
 
     private synchronized void serve(Poll poll) {
-        if (!polls.remove(poll) || poll.answer.isDone()) {
+        if (poll.isServed || poll.answer.isDone()) {
             return;
         }
         var due = checkBacks.ask(poll.listener, poll.max, clock.millis());
-        if (due.isEmpty() && poll.endNanos - System.nanoTime() > 0) {
-            polls.add(poll);
+        if (due.isEmpty() && poll.mayWait()) {
             return;
         }
+        poll.isServed = true;
         // answered off this lock: the caller may go on to another queue
         var counted = CompletableFuture.completedFuture(due)
                 .thenCompose(this::countAsked)
@@ -278,7 +274,7 @@ final class HalfQueue implements HalfMessages {
 
     /** Asks what is due, and rolls back what nobody answers for. */
     synchronized void look() {
-        List.copyOf(polls).forEach(this::serve);
+        polls.all().forEach(this::serve);
         for (var listener : checkBacks.listeners()) {
             var replies = listener.replyTo().isEmpty() ? null : server.locateQueue(listener.replyTo());
             if (replies != null && hears(replies)) {
@@ -344,7 +340,7 @@ final class HalfQueue implements HalfMessages {
 
     /** Those who wait for questions get none from here. */
     void endPolls(RuntimeException reason) {
-        polls.forEach(poll -> poll.answer.completeExceptionally(reason));
+        polls.end(reason);
     }
 
     @Override

@@ -2,18 +2,25 @@
 package io.quorummq.queues;
 
 import static io.quorummq.queues.SharedNode.PATIENCE;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.quorummq.config.Port;
+import io.quorummq.core.credential.SignatureMethod;
 import io.quorummq.queues.SharedNode.Jms;
 import io.quorummq.queues.SharedNode.User;
 import jakarta.jms.JMSException;
 import jakarta.jms.Session;
 import jakarta.jms.TextMessage;
+import java.io.DataInputStream;
 import java.io.IOException;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -150,6 +157,36 @@ final class HalfMessagesTest {
 
         assertThat(confirm(user, id, "commit")).isEqualTo("ok");
         assertThat(user.outcome(change)).isEqualTo("ok");
+    }
+
+    @Test
+    void aTcpProducerThatOnlyConfirmsOnItsNewConnectionIsAskedThere() throws IOException {
+        var user = withQueue("firstQueryInterval=1");
+        prepare(user, "x");
+        var signature = Base64.getEncoder()
+                .encodeToString(SignatureMethod.HMAC_SHA1.mac(SharedNode.KEY.getBytes(ISO_8859_1), user.id));
+        var login = "\10\1\20\374\7" + field("\272\14", field("\12", user.id) + field("\22", signature));
+        var confirmOfAnother = "\10\2\20\221\10" + field("\352\15", field("\12", "q") + field("\22", "\10\1\20\1"));
+
+        try (var socket = new Socket("127.0.0.1", shared.node.port(Port.CMQ))) {
+            socket.setSoTimeout((int) PATIENCE);
+            var in = new DataInputStream(socket.getInputStream());
+            for (var frame : List.of(login, confirmOfAnother)) {
+                socket.getOutputStream()
+                        .write(("\0\0" + (char) (6 + frame.length()) + "\0\0\0" + frame).getBytes(ISO_8859_1));
+            }
+            var heard = new ArrayList<String>();
+            while (heard.size() < 3) {
+                in.readShort();
+                heard.add(new String(in.readNBytes(Integer.reverseBytes(in.readInt()) - 6), ISO_8859_1));
+            }
+
+            assertThat(heard).as("TRANSACTION_QUERY").anyMatch(frame -> frame.startsWith("\10\0\20\222\10"));
+        }
+    }
+
+    private static String field(String key, String value) {
+        return key + (char) value.length() + value;
     }
 
     @Test

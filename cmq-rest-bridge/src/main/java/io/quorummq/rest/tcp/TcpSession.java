@@ -31,6 +31,12 @@ public final class TcpSession implements ClientConnection {
     private static final int NOT_AUTHENTICATED = 306;
     private static final int ALREADY_AUTHENTICATED = 307;
     private static final Duration QUERY_PAUSE = Duration.ofSeconds(1);
+    private static final Set<Integer> WORTH_ASKING_AGAIN = Set.of(
+            CmqError.SUCCESS.code(),
+            CmqError.NO_MESSAGE.code(),
+            CmqError.INTERNAL_ERROR.code(),
+            CmqError.THROTTLED.code(),
+            CmqError.INTERFACE_FREQUENCY.code());
 
     private final Requests requests;
     private final TcpLogins logins;
@@ -38,7 +44,7 @@ public final class TcpSession implements ClientConnection {
     private final Consumer<byte[]> unasked;
     private final Set<Runnable> watches = ConcurrentHashMap.newKeySet();
 
-    /** Where it has sent half messages, in lower case. */
+    /** Where it has sent or confirmed half messages, in lower case. */
     private final Set<String> transactional = ConcurrentHashMap.newKeySet();
 
     private volatile @Nullable Credential login;
@@ -89,16 +95,19 @@ public final class TcpSession implements ClientConnection {
             return CompletableFuture.completedFuture(answer.number(3, number == AUTH ? ALREADY_AUTHENTICATED : 0));
         }
         if (number == TRANSACTION_CONFIRM) {
-            return confirm(caller, frame.message(221)).thenApply(reply -> withOutcome(answer, reply));
+            var request = frame.message(221);
+            var queue = request.text(1);
+            return confirm(caller, request).thenApply(reply -> {
+                // after a node's end this may be all that a producer says on its new connection
+                beAsked(caller, queue);
+                return withOutcome(answer, reply);
+            });
         }
         var command = TcpCommand.of(number);
         var parameters = command.parameters(frame);
         return call(caller, id, command.action(), parameters).thenApply(reply -> {
-            var queue = parameters.getOrDefault("queueName", "");
-            if (reply.outcome() == CmqError.SUCCESS
-                    && parameters.containsKey("transaction")
-                    && transactional.add(queue.toLowerCase(Locale.ROOT))) {
-                relayQueries(caller, queue);
+            if (parameters.containsKey("transaction")) {
+                beAsked(caller, parameters.getOrDefault("queueName", ""));
             }
             command.write(reply.members(), answer);
             return withOutcome(answer, reply);
@@ -122,6 +131,12 @@ public final class TcpSession implements ClientConnection {
         return all;
     }
 
+    private void beAsked(Credential caller, String queue) {
+        if (transactional.add(queue.toLowerCase(Locale.ROOT))) {
+            relayQueries(caller, queue);
+        }
+    }
+
     /** Fetches the client's questions for it, from whoever leads, for as long as it is connected. */
     private void relayQueries(Credential caller, String queue) {
         if (isClosed || !logins.holds(caller) || requests.inFlight().isDraining()) {
@@ -134,7 +149,8 @@ public final class TcpSession implements ClientConnection {
                         "ReceiveTransactionQuery",
                         Map.of("queueName", queue, "pollingWaitSeconds", "30")),
                 (reply, bug) -> {
-                    if (bug != null || reply.outcome() == CmqError.QUEUE_NOT_FOUND) {
+                    if (bug != null
+                            || !WORTH_ASKING_AGAIN.contains(reply.outcome().code())) {
                         transactional.remove(queue.toLowerCase(Locale.ROOT));
                         return;
                     }

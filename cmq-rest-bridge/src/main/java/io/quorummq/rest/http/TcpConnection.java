@@ -14,6 +14,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.eclipse.jetty.io.AbstractConnection;
 import org.eclipse.jetty.io.Connection;
@@ -43,6 +44,7 @@ final class TcpConnection extends AbstractConnection implements Connection.Upgra
     private final Writer writer = new Writer();
     private final AtomicLong held = new AtomicLong();
     private final AtomicLong reserved = new AtomicLong();
+    private final AtomicInteger unanswered = new AtomicInteger();
     private final AtomicBoolean isPaused = new AtomicBoolean();
     private ByteBuffer input = BufferUtil.allocate(8192);
     private @Nullable ByteBuffer frame;
@@ -143,19 +145,26 @@ final class TcpConnection extends AbstractConnection implements Connection.Upgra
 
     private void perform(ByteBuffer request) throws IOException {
         if (inFlight.isDraining()) {
-            throw new IOException("this node stops");
+            // not done, and not answered: the client repeats it elsewhere. What is under way gets its answer first
+            bounds.free.addAndGet(reserved.getAndSet(0));
+            if (unanswered.get() == 0) {
+                throw new IOException("this node stops");
+            }
+            return;
         }
         var cost = request.remaining() + REQUEST_BYTES;
         var answer = session.answer(request);
         var memory = reserved.getAndSet(0);
         held.addAndGet(cost);
         inFlight.began();
+        unanswered.incrementAndGet();
         Unattended.whenDone(answer, (message, bug) -> {
             bounds.free.addAndGet(memory);
             Runnable end = () -> {
+                var isLast = unanswered.decrementAndGet() == 0;
                 inFlight.ended();
                 release(cost);
-                if (bug != null || !session.isLoggedIn()) {
+                if (bug != null || !session.isLoggedIn() || (isLast && inFlight.isDraining())) {
                     close();
                 }
             };

@@ -21,6 +21,7 @@ final class CmqFixture implements AutoCloseable {
     final ManualClock clock;
     final InMemoryBroker broker;
     final SimpleMeterRegistry registry = new SimpleMeterRegistry();
+    final Requests requests;
     final CmqHttpServer server;
     volatile boolean active = true;
 
@@ -37,7 +38,7 @@ final class CmqFixture implements AutoCloseable {
         }
         var leader = Leader.alone(() -> active ? Optional.<Broker>of(broker) : Optional.empty());
         var queues = new Queues(leader::broker, settings.limits());
-        var requests = new Requests(
+        requests = new Requests(
                 settings.requests(),
                 queues,
                 leader,

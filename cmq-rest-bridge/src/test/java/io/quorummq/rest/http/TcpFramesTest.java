@@ -3,6 +3,7 @@ package io.quorummq.rest.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorummq.core.credential.SignatureMethod;
@@ -11,11 +12,13 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,6 +31,9 @@ final class TcpFramesTest {
 
     /** From the queue q, waiting for 30 s. */
     private static final String PULL = "080110ff07d20c050a0171101e";
+
+    /** An x to the queue q. */
+    private static final String SEND = "080210fd07c20c060a0171120178";
 
     @AutoClose
     private final CmqFixture fixture = new CmqFixture();
@@ -88,6 +94,30 @@ final class TcpFramesTest {
             assertThat(waiting()).isEqualTo(2);
         }
         await().until(() -> waiting() == 0);
+    }
+
+    @Test
+    void aNodeThatStopsAnswersWhatItHasBegunAndBeginsNothing() throws IOException {
+        fixture.caller().call("CreateQueue", "queueName", "q");
+        var queue = fixture.broker.queues().get(0);
+        var durable = new CompletableFuture<Void>();
+        fixture.broker.sendsWaitFor(durable);
+        try (var socket = loggedIn(connect())) {
+            send(socket, SEND);
+            await().until(() -> fixture.broker.counts(queue).active() == 1);
+            var stopped = CompletableFuture.runAsync(fixture.server::close);
+            await().until(fixture.requests.inFlight()::isDraining);
+
+            send(socket, SEND);
+            socket.setSoTimeout(300);
+            assertThatThrownBy(socket.getInputStream()::read).isInstanceOf(SocketTimeoutException.class);
+            socket.setSoTimeout(20_000);
+            durable.complete(null);
+
+            assertThat(answer(socket)).startsWith("\10\2").contains("\30\0");
+            stopped.join();
+            assertThat(fixture.broker.counts(queue).active()).isEqualTo(1);
+        }
     }
 
     @Test

@@ -76,7 +76,8 @@ public final class TcpSdk {
         same(List.of(id, text), List.of(got.getMessageId(), got.getData()));
         same(0, CONSUMER.deleteMsg("tcp", got.getReceiptHandle()).getReturnCode());
         same(10260, CONSUMER.deleteMsg("tcp", got.getReceiptHandle()).getReturnCode());
-        same(10230, PRODUCER.send("tcp", text + text).getReturnCode());
+        // the manager's own queues take a megabyte
+        same(10230, PRODUCER.send("halves", text + text).getReturnCode());
         same(0, PRODUCER.send("tcp", "later", 3600).getReturnCode());
         // longer than the client stays silent without a heartbeat
         same(10200, CONSUMER.receiveMsg("tcp", 4).getReturnCode());

@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+import com.tencentcloudapi.tdmq.v20200217.models.DescribeCmqQueuesRequest;
 import com.tencentcloudapi.cmq.v20190304.CmqClient;
 import com.tencentcloudapi.common.AbstractClient;
 import com.tencentcloudapi.common.AbstractModel;
@@ -20,6 +21,9 @@ public final class CloudSdk {
         var credential = new Credential(arguments[1], arguments[2]);
         run(new TdmqClient(credential, "any", profile(arguments[0], "POST")), "tdmq", arguments[3]);
         run(new CmqClient(credential, "any", profile(arguments[0], "GET")), "cmq", arguments[3]);
+        var unsigned = profile(arguments[0], "POST");
+        unsigned.setUnsignedPayload(true);
+        new TdmqClient(credential, "any", unsigned).DescribeCmqQueues(new DescribeCmqQueuesRequest());
         System.exit(0);
     }
 

@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 record Tc3Signature(String secretId, String date, String service, String signedHeaders, String signature) {
     private static final String ALGORITHM = "TC3-HMAC-SHA256";
     private static final String END = "tc3_request";
+    private static final String UNSIGNED = "UNSIGNED-PAYLOAD";
     private static final Pattern FORM =
             Pattern.compile(ALGORITHM + " Credential=([^/]{1,128})/([0-9-]{10})/([^/]{0,300})/" + END
                     + ", ?SignedHeaders=([a-z0-9;-]{1,300}), ?Signature=([0-9a-f]{64})");
@@ -37,7 +38,9 @@ record Tc3Signature(String secretId, String date, String service, String signedH
         for (var step : List.of(date, service, END)) {
             derived = SignatureMethod.HMAC_SHA256.mac(derived, step);
         }
-        var payload = sha256(body);
+        // the sender's choice, which the signature covers
+        var isUnsigned = headers.apply("X-TC-Content-SHA256").equals(UNSIGNED);
+        var payload = sha256(isUnsigned ? UNSIGNED.getBytes(UTF_8) : body);
         for (var host : List.of(request.host(), request.host().replaceFirst(":[0-9]+$", ""))) {
             var lines = Stream.of(signedHeaders.split(";", -1))
                     .map(name -> name + ":"

@@ -77,6 +77,8 @@ final class TortureIT {
             var outcome = cluster.join();
             LOG.info("{}", outcome.out());
             assertThat(outcome.exitCode()).as(outcome.out() + outcome.err()).isZero();
+            assertThat(outcome.out())
+                    .containsPattern("half messages sent, [1-9]\\d* committed, [1-9]\\d* rolled back, [1-9]");
         }
         assertThat(directory).isDirectoryNotContaining(file -> Files.isDirectory(file));
         assertThat(networks()).isEqualTo(networks);

@@ -9,6 +9,7 @@ import io.quorummq.torture.cluster.LocalCluster;
 import io.quorummq.torture.cluster.Need;
 import io.quorummq.torture.fault.FaultFailure;
 import io.quorummq.torture.history.History;
+import io.quorummq.torture.load.HalfCounts;
 import io.quorummq.torture.load.Load;
 import io.quorummq.torture.load.LoadFailure;
 import io.quorummq.torture.load.LoadSettings;
@@ -154,7 +155,9 @@ public final class TortureRun {
     private boolean torture(LocalCluster cluster, Baseline baseline) throws Exception {
         var history = new History(nanoTime);
         boolean isWhole;
+        HalfCounts halves;
         try (var load = load(cluster, history)) {
+            halves = load.halves();
             load.failEndpoint(true);
             if (settings.outlets().hasQueues()) {
                 load.keepForRewind();
@@ -182,10 +185,13 @@ public final class TortureRun {
         }
         var verdict = history.verdict();
         tell(verdict.summary());
+        if (settings.outlets().hasQueues()) {
+            tell((halves.arePlausible() ? "" : "FAILED: ") + halves);
+        }
         if (isWhole && !verdict.isSound()) {
             tell("FAILED: " + verdict.complaint());
         }
-        return isWhole && areEqual(cluster) && isBack(cluster, baseline) && verdict.isSound();
+        return isWhole && areEqual(cluster) && isBack(cluster, baseline) && verdict.isSound() && halves.arePlausible();
     }
 
     /** What was deleted only in a memory comes again now, and what waited for the endpoint that failed. */

@@ -29,6 +29,8 @@ final class HalfSender implements Workers.Work {
     /** The names of those that are to be committed, by their ids. */
     private final Map<String, String> toCommit = new HashMap<>();
 
+    private final HalfCounts counts;
+
     private int sequence;
 
     HalfSender(
@@ -38,7 +40,9 @@ final class HalfSender implements Workers.Work {
             Pace pace,
             Workers workers,
             Witness witness,
-            RandomGenerator random) {
+            RandomGenerator random,
+            HalfCounts counts) {
+        this.counts = counts;
         this.producer = producer;
         this.caller = caller;
         this.bodyLength = bodyLength;
@@ -77,6 +81,7 @@ final class HalfSender implements Workers.Work {
         var plain = Sent.plain(producer, sequence++);
         var sent = plain.in(plain.name()).unrepeated();
         witness.history().sending(sent);
+        counts.attempts.incrementAndGet();
         var commits = false;
         String id;
         try {
@@ -101,6 +106,7 @@ final class HalfSender implements Workers.Work {
             for (var query : new Row(call("ReceiveTransactionQuery", Map.of("pollingWaitSeconds", "0"))
                             .members())
                     .rows("queryList")) {
+                counts.questions.incrementAndGet();
                 confirm(query.text("msgId"));
             }
         } catch (CmqRefusal refusal) {
@@ -118,6 +124,7 @@ final class HalfSender implements Workers.Work {
         }
         try {
             call("ConfirmTransaction", Map.of("msgId", id, "state", name == null ? "rollback" : "commit"));
+            (name == null ? counts.rolledBack : counts.committed).incrementAndGet();
         } catch (CmqRefusal refusal) {
             if (refusal.code() != CmqError.MESSAGE_ID_INVALID.code()) {
                 throw refusal;

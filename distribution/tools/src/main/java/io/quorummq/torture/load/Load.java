@@ -47,6 +47,7 @@ public final class Load implements AutoCloseable {
     private final Instant began;
     private final Silences silences;
     private final LastFailures failures = new LastFailures();
+    private final HalfCounts halves = new HalfCounts();
     private final Witness witness;
     private final Pace pace;
     private final Workers senders;
@@ -110,9 +111,9 @@ public final class Load implements AutoCloseable {
     private void sendToQueues() throws Exception {
         if (queues.allowHalfMessages()) {
             var name = "half." + names.run();
+            var length = settings.bodyLength();
             senders.start(
-                    name,
-                    new HalfSender(name, clients.caller(), settings.bodyLength(), pace, senders, witness, random()));
+                    name, new HalfSender(name, clients.caller(), length, pace, senders, witness, random(), halves));
         }
         var delayed = new Mix(0, 20, 0, 8, settings.delaySecondsMin(), settings.delaySecondsMax());
         for (var protocol : Protocol.values()) {
@@ -244,6 +245,10 @@ public final class Load implements AutoCloseable {
     /** How long the protocols were silent after faults. */
     public Silences silences() {
         return silences;
+    }
+
+    public HalfCounts halves() {
+        return halves;
     }
 
     /** The names of the queues that are sent to. */

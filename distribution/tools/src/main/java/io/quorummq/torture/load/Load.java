@@ -354,13 +354,7 @@ public final class Load implements AutoCloseable {
 
     /** Takes what comes again after {@link #rewind}, be it another load's; fails if a message is missing that was acknowledged. */
     public int takeRewound() throws Exception {
-        var again = rewinding.takeAll();
-        var missing = history.missing(names::isOfOrdered, again);
-        if (!missing.isEmpty()) {
-            throw new LoadFailure(missing.size() + " acknowledged messages did not come again after a rewind, such as "
-                    + missing.get(0));
-        }
-        return again.size();
+        return rewinding.takeAll(again -> history.missing(names::isOfOrdered, again));
     }
 
     /** Whether consumers had to make new connections to be given all that was left. */

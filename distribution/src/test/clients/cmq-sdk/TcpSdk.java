@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
+import java.util.Arrays;
 import com.qcloud.cmq.client.cloudapi.CloudApiManager;
 import com.qcloud.cmq.client.cloudapi.SubscribeConfig;
 import com.qcloud.cmq.client.common.ClientConfig;
@@ -134,11 +135,12 @@ public final class TcpSdk {
         });
         TransactionProducer.setChecker("halves", message -> TransactionStatus.SUCCESS);
         PRODUCER.setFirstCheckInterval(600_000);
+        // the SDK asks these lists for null, which List.of refuses
         PRODUCER.batchSendTransactionMessages(
                 "halves",
-                List.of("dropped", "kept"),
-                List.of((body, any) -> TransactionStatus.FAIL, (body, any) -> TransactionStatus.SUCCESS),
-                List.of("", ""));
+                Arrays.asList("dropped", "kept"),
+                Arrays.asList((body, any) -> TransactionStatus.FAIL, (body, any) -> TransactionStatus.SUCCESS),
+                Arrays.asList("", ""));
         same("kept", next(String.class));
         PRODUCER.setFirstCheckInterval(1000);
         PRODUCER.sendTransactionMessage("halves", "asked", (body, any) -> TransactionStatus.UN_KNOW, "");

@@ -7,9 +7,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorummq.queues.SharedNode.Jms;
+import io.quorummq.queues.SharedNode.User;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.apache.qpid.jms.JmsConnection;
@@ -85,6 +87,39 @@ final class LimitsTest {
                 .hasStackTraceContaining("maxTopics=0");
         shared.closeClients();
         await().ignoreExceptions().until(() -> user.session(client) != null);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void whatIsGoneIsCountedNoMoreAndWhatStaysIsByTheNextLeaderToo(Jms client) throws Exception {
+        var user = shared.tenant("");
+        List.of(
+                        "CreateQueue queueName=both",
+                        "CreateTopic topicName=both",
+                        "CreateTopic topicName=news",
+                        "Subscribe topicName=news subscriptionName=s protocol=queue endpoint=both")
+                .forEach(user::call);
+        var session = user.session(client);
+        session.createConsumer(session.createTemporaryQueue());
+        session.createConsumer(session.createTemporaryTopic());
+        // Artemis' client keeps a queue of its own at a temporary topic
+        assertThat(used(user)).containsExactly(2L, 3L, client == Jms.CORE ? 3L : 2L);
+
+        shared.closeClients();
+        await().untilAsserted(() -> assertThat(used(user)).containsExactly(1L, 2L, 1L));
+        user.call("DeleteTopic topicName=both");
+        assertThat(used(user)).containsExactly(1L, 1L, 1L);
+        shared.node.restartAfter(Duration.ZERO);
+        assertThat(used(user)).containsExactly(1L, 1L, 1L);
+
+        user.call("DeleteQueue queueName=both");
+        user.call("DeleteTopic topicName=news");
+        assertThat(used(user)).containsOnly(0L);
+    }
+
+    private static List<Long> used(User user) {
+        var own = user.call("DescribeTenants").rows("tenantList").get(0);
+        return List.of(own.number("queues"), own.number("topics"), own.number("subscriptions"));
     }
 
     @Test

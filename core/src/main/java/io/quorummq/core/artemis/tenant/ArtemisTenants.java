@@ -72,11 +72,10 @@ public record ArtemisTenants(
 
     @Override
     public List<Figures> figures(Predicate<TenantName> wanted) {
-        var holdings = Holdings.in(server, engine.owners()::of);
         return engine.usages().values().stream()
                 .filter(usage -> wanted.test(usage.name()))
                 .sorted(Comparator.comparing(usage -> usage.name().value()))
-                .map(usage -> figuresOf(usage, holdings.apply(usage.name())))
+                .map(usage -> figuresOf(usage, engine.holdingsOf(usage.name())))
                 .toList();
     }
 
@@ -161,7 +160,7 @@ public record ArtemisTenants(
                             + left.messages() + " messages");
             server.getAddressSettingsRepository().removeMatch(left.deadLetters().match());
             for (var address : left.addresses()) {
-                server.removeAddressInfo(address.getName(), null, true);
+                server.removeAddressInfo(address, null, true);
             }
             engine.remove(name);
             return null;

@@ -2,60 +2,88 @@
 package io.quorummq.core.artemis.tenant;
 
 import io.quorummq.core.artemis.part.InternalQueues;
-import io.quorummq.core.tenant.TenantName;
 import java.util.List;
-import java.util.Objects;
-import java.util.function.Function;
-import java.util.stream.Collectors;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.activemq.artemis.api.core.RoutingType;
+import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.postoffice.Binding;
-import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.core.server.impl.AddressInfo;
 
-/** The addresses of one tenant, and what is bound to them. */
-record Holdings(DeadLetterQueues deadLetters, List<AddressInfo> addresses, List<Binding> bindings) {
-    /** Looks at the broker once, however many tenants are then asked for. */
-    static Function<TenantName, Holdings> in(ActiveMQServer server, Function<String, TenantName> owners) {
-        var addresses = server.getPostOffice().getAddresses().stream()
-                .map(server::getAddressInfo)
-                .filter(Objects::nonNull)
-                .collect(Collectors.groupingBy(
-                        address -> owners.apply(address.getName().toString())));
-        var bindings = server.getPostOffice()
-                .getAllBindings()
-                .collect(Collectors.groupingBy(
-                        binding -> owners.apply(binding.getAddress().toString())));
-        return tenant -> new Holdings(
-                new DeadLetterQueues(server, tenant),
-                addresses.getOrDefault(tenant, List.of()),
-                bindings.getOrDefault(tenant, List.of()));
+/** The addresses of one tenant, and what is bound to them, as {@link Census} tells it. */
+final class Holdings {
+    private final DeadLetterQueues deadLetters;
+    private final Set<SimpleString> addresses = ConcurrentHashMap.newKeySet();
+    private final Set<SimpleString> topics = ConcurrentHashMap.newKeySet();
+    private final Map<SimpleString, Binding> bindings = new ConcurrentHashMap<>();
+    private final Set<SimpleString> queues = ConcurrentHashMap.newKeySet();
+    private final Set<SimpleString> subscriptions = ConcurrentHashMap.newKeySet();
+
+    Holdings(DeadLetterQueues deadLetters) {
+        this.deadLetters = deadLetters;
+    }
+
+    /** A new one, or one whose routing types have changed. */
+    void put(AddressInfo address) {
+        var name = address.getName();
+        var notifications = deadLetters.server().getConfiguration().getManagementNotificationAddress();
+        addresses.add(name);
+        if (address.getRoutingTypes().contains(RoutingType.MULTICAST)
+                && !address.isInternal()
+                && !name.equals(notifications)) {
+            topics.add(name);
+        } else {
+            topics.remove(name);
+        }
+    }
+
+    void removeAddress(SimpleString name) {
+        addresses.remove(name);
+        topics.remove(name);
+    }
+
+    void add(Binding binding) {
+        var name = binding.getUniqueName();
+        bindings.put(name, binding);
+        if (!isQueue(binding)) {
+            subscriptions.add(name);
+        } else if (!deadLetters.include(name) && InternalQueues.of(name).isEmpty()) {
+            queues.add(name);
+        }
+    }
+
+    void remove(Binding binding) {
+        var name = binding.getUniqueName();
+        bindings.remove(name);
+        queues.remove(name);
+        subscriptions.remove(name);
+    }
+
+    DeadLetterQueues deadLetters() {
+        return deadLetters;
+    }
+
+    List<SimpleString> addresses() {
+        return List.copyOf(addresses);
     }
 
     long queues() {
-        return bindings.stream()
-                .filter(Holdings::isQueue)
-                .map(Binding::getUniqueName)
-                .filter(name ->
-                        !deadLetters.include(name) && InternalQueues.of(name).isEmpty())
-                .count();
+        return queues.size();
     }
 
     long topics() {
-        var notifications = deadLetters.server().getConfiguration().getManagementNotificationAddress();
-        return addresses.stream()
-                .filter(address -> address.getRoutingTypes().contains(RoutingType.MULTICAST)
-                        && !address.isInternal()
-                        && !address.getName().equals(notifications))
-                .count();
+        return topics.size();
     }
 
     long subscriptions() {
-        return bindings.stream().filter(binding -> !isQueue(binding)).count();
+        return subscriptions.size();
     }
 
+    /** Asks each queue. */
     long messages() {
-        return bindings.stream()
+        return bindings.values().stream()
                 .filter(binding -> !InternalQueues.DELAY.include(binding.getUniqueName()))
                 .mapToLong(binding -> binding.getBindable() instanceof Queue queue ? queue.getMessageCount() : 0)
                 .sum();

@@ -17,6 +17,7 @@ import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.impl.AddressInfo;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerAddressPlugin;
+import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerBasePlugin;
 
 /** Knows the tenants while this node leads, and refuses what one has no room for. */
 public final class TenantEngine implements EnginePart, ActiveMQServerAddressPlugin {
@@ -24,6 +25,7 @@ public final class TenantEngine implements EnginePart, ActiveMQServerAddressPlug
     private final Owners owners;
     private final HiddenTotals hidden;
     private final TenantRecords records;
+    private final Census census;
     private final Map<TenantName, TenantUsage> usages = new ConcurrentHashMap<>();
     private volatile boolean isRead;
 
@@ -32,7 +34,14 @@ public final class TenantEngine implements EnginePart, ActiveMQServerAddressPlug
         this.owners = owners;
         this.hidden = hidden;
         this.records = new TenantRecords(server::getStorageManager);
+        this.census = new Census(server, owners);
         put(new Tenant(TenantName.DEFAULT, Map.of()));
+    }
+
+    /** The census first: it asks whose a removed address was. */
+    @Override
+    public List<ActiveMQServerBasePlugin> plugins() {
+        return List.of(census, this);
     }
 
     /** Before the first queue is made, which asks whose it is. */
@@ -52,6 +61,7 @@ public final class TenantEngine implements EnginePart, ActiveMQServerAddressPlug
     @Override
     public void load() {
         read();
+        census.recount();
         deadLetterQueues().forEach(queues -> queues.serve(queues.match()));
     }
 
@@ -106,6 +116,7 @@ public final class TenantEngine implements EnginePart, ActiveMQServerAddressPlug
         records.delete(name);
         owners.remove(name);
         usages.remove(name);
+        census.forget(name);
     }
 
     /** Refuses a new queue or subscription that is one too many, or whose topic is. */
@@ -141,7 +152,7 @@ public final class TenantEngine implements EnginePart, ActiveMQServerAddressPlug
     }
 
     Holdings holdingsOf(TenantName name) {
-        return Holdings.in(server, owners::of).apply(name);
+        return census.of(name);
     }
 
     /** Gives a tenant an address of a random name that does not exist yet, until it is removed; answers whether it did. */

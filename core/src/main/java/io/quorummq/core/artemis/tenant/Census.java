@@ -1,0 +1,76 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.tenant;
+
+import io.quorummq.core.tenant.TenantName;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.postoffice.Binding;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.impl.AddressInfo;
+import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerAddressPlugin;
+import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerBindingPlugin;
+import org.apache.activemq.artemis.core.transaction.Transaction;
+import org.jspecify.annotations.Nullable;
+
+/** Keeps up with what each tenant has: limits are checked on network threads, which cannot walk over all queues for it. */
+final class Census implements ActiveMQServerAddressPlugin, ActiveMQServerBindingPlugin {
+    private final ActiveMQServer server;
+    private final Owners owners;
+    private final Map<TenantName, Holdings> holdings = new ConcurrentHashMap<>();
+
+    Census(ActiveMQServer server, Owners owners) {
+        this.server = server;
+        this.owners = owners;
+    }
+
+    /** Once all tenants are known: what was loaded before them has been taken for the default tenant's. */
+    void recount() {
+        holdings.clear();
+        server.getPostOffice().getAddresses().stream()
+                .map(server::getAddressInfo)
+                .filter(Objects::nonNull)
+                .forEach(this::afterUpdateAddress);
+        server.getPostOffice().getAllBindings().forEach(this::afterAddBinding);
+    }
+
+    Holdings of(TenantName tenant) {
+        return holdings.computeIfAbsent(tenant, first -> new Holdings(new DeadLetterQueues(server, tenant)));
+    }
+
+    void forget(TenantName tenant) {
+        holdings.remove(tenant);
+    }
+
+    private Holdings at(SimpleString address) {
+        return of(owners.of(address.toString()));
+    }
+
+    @Override
+    public void afterAddAddress(AddressInfo address, boolean isLoaded) {
+        afterUpdateAddress(address);
+    }
+
+    @Override
+    public void afterUpdateAddress(@Nullable AddressInfo address) {
+        if (address != null) {
+            at(address.getName()).put(address);
+        }
+    }
+
+    @Override
+    public void afterRemoveAddress(SimpleString address, @Nullable AddressInfo removed) {
+        at(address).removeAddress(address);
+    }
+
+    @Override
+    public void afterAddBinding(Binding binding) {
+        at(binding.getAddress()).add(binding);
+    }
+
+    @Override
+    public void afterRemoveBinding(Binding binding, @Nullable Transaction tx, boolean deletesData) {
+        at(binding.getAddress()).remove(binding);
+    }
+}

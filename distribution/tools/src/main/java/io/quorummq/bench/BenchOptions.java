@@ -99,6 +99,11 @@ final class BenchOptions {
     private long pollWaitSeconds;
 
     @Option(
+            names = "--repeat-throttled",
+            description = "CMQ only: repeat at once a send that a rate refuses, for up to a minute")
+    private boolean repeatsThrottled;
+
+    @Option(
             names = "--quiet",
             paramLabel = "SECONDS",
             defaultValue = "10",
@@ -134,7 +139,8 @@ final class BenchOptions {
                 acknowledgeEvery,
                 text,
                 Duration.ofSeconds(pollWaitSeconds),
-                Duration.ofSeconds(quietSeconds));
+                Duration.ofSeconds(quietSeconds),
+                repeatsThrottled);
     }
 
     /** The queue for what needs only one. */

@@ -17,6 +17,7 @@ import java.util.stream.IntStream;
  * @param acknowledgeEvery messages a JMS consumer acknowledges at once; 1 is AUTO_ACKNOWLEDGE
  * @param pollWait how long a CMQ receive waits for a message
  * @param quiet how long nothing may come out before what is missing is given up
+ * @param repeatsThrottled whether a CMQ send that a rate refuses is sent again, or fails
  */
 record BenchSettings(
         Mode mode,
@@ -33,7 +34,8 @@ record BenchSettings(
         int acknowledgeEvery,
         boolean text,
         Duration pollWait,
-        Duration quiet) {
+        Duration quiet,
+        boolean repeatsThrottled) {
     private static final int BATCH_MAX = 16;
     private static final int POLL_WAIT_SECONDS_MAX = 30;
     private static final int MESSAGE_BYTES_MAX = 16 << 20;

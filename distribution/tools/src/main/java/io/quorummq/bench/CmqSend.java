@@ -1,11 +1,19 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.bench;
 
+import io.quorummq.cmqclient.CmqRefusal;
+import io.quorummq.core.CmqError;
+import io.quorummq.core.thread.FutureFailure;
+import io.quorummq.core.thread.Unattended;
 import java.util.ArrayList;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /** One call that sends a message, or a batch of them, of one producer. */
 record CmqSend(int producer, long firstNumber, int messages, long due) {
+    private static final long THROTTLED_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
+
     /** Sends; what the server confirms is told to the load before the future completes. */
     CompletableFuture<?> by(CmqOutlet outlet, Load load) {
         var timing = load.timing(producer, firstNumber, messages, due);
@@ -13,7 +21,29 @@ record CmqSend(int producer, long firstNumber, int messages, long due) {
         for (int i = 0; i < messages; i++) {
             bodies.add(load.body(producer, firstNumber + i, timing));
         }
-        return outlet.send(producer, bodies, timing.delay()).thenAccept(answer -> confirmed(load));
+        var done = new CompletableFuture<Void>();
+        attempt(() -> outlet.send(producer, bodies, timing.delay()), load, done);
+        return done.thenRun(() -> confirmed(load));
+    }
+
+    private void attempt(Supplier<CompletableFuture<?>> send, Load load, CompletableFuture<Void> done) {
+        Unattended.whenDone(send.get(), (answer, failure) -> {
+            if (failure == null) {
+                done.complete(null);
+            } else if (load.settings().repeatsThrottled()
+                    && isThrottled(failure)
+                    && load.clock().now() - due < THROTTLED_NANOS_MAX) {
+                attempt(send, load, done);
+            } else {
+                done.completeExceptionally(failure);
+            }
+        });
+    }
+
+    private static boolean isThrottled(Throwable failure) {
+        return FutureFailure.cause(failure) instanceof CmqRefusal refusal
+                && (refusal.code() == CmqError.THROTTLED.code()
+                        || refusal.code() == CmqError.INTERFACE_FREQUENCY.code());
     }
 
     private void confirmed(Load load) {

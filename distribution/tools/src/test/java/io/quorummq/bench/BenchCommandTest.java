@@ -165,6 +165,18 @@ class BenchCommandTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"--repeat-throttled, 0", "--batch=1, 1"})
+    void aThrottledSendIsRepeatedOnRequest(String option, int exitCode) {
+        var queue = new CmqQueueDouble();
+        queue.throttles(5);
+        try (var server = queue.server()) {
+            int code = run("--endpoint=" + server.endpoint(), "--messages=20", "--outstanding=1", "--quiet=1", option);
+
+            assertThat(code).as(err.toString()).isEqualTo(exitCode);
+        }
+    }
+
+    @ParameterizedTest
     @CsvSource({"amqp, --outstanding=1", "tcp, --outstanding=50"})
     void delayedMessagesOfAJmsRunAreTimed(String scheme, String outstanding) throws Exception {
         try (var broker = new PlainArtemis()) {

@@ -23,6 +23,7 @@ final class CmqQueueDouble {
     private final NanoClock clock = NanoClock.SYSTEM;
     private final long start = clock.now();
     private long sent;
+    private int toThrottle;
 
     CmqServerDouble server() {
         return new CmqServerDouble(this::answer);
@@ -34,6 +35,10 @@ final class CmqQueueDouble {
 
     void refusesSends() {
         refuses.set(true);
+    }
+
+    synchronized void throttles(int sends) {
+        toThrottle = sends;
     }
 
     /** Delivers every message at once, delayed or not. */
@@ -54,6 +59,10 @@ final class CmqQueueDouble {
     private String send(Map<String, String> call, List<String> bodies, String rest) {
         if (refuses.get()) {
             return "{\"code\":4410,\"message\":\"(10240)reach maximum retention number of message\",\"requestId\":\"17\"}";
+        }
+        if (toThrottle > 0) {
+            toThrottle--;
+            return "{\"code\":4420,\"message\":\"(10250)qps throttling\",\"requestId\":\"17\"}";
         }
         if (!losesNext.getAndSet(false)) {
             long seconds = Long.parseLong(call.getOrDefault("delaySeconds", "0"));

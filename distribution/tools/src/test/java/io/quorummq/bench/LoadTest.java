@@ -191,6 +191,7 @@ class LoadTest {
                 1,
                 false,
                 Duration.ofSeconds(1),
-                Duration.ofSeconds(10));
+                Duration.ofSeconds(10),
+                false);
     }
 }

@@ -31,13 +31,11 @@ public final class Requests implements AutoCloseable {
     private static final long DRAIN_SECONDS_MAX = 10;
     private static final int THREADS = 4;
 
-    /** A caller that asks again at once would take as much of the processors by being refused as by being served. */
-    private static final Duration THROTTLED_PAUSE = Duration.ofMillis(100);
-
     private final Actions actions;
     private final PeerAnswers peerAnswers;
     private final AtomicLong lastId;
     private final InFlight inFlight = new InFlight();
+    private final ThrottledPauses throttled = new ThrottledPauses(System::nanoTime);
     private final ScheduledThreadPoolExecutor threads;
     private final LongPolls longPolls;
     private final LeaderWaits leaderWaits;
@@ -100,7 +98,7 @@ public final class Requests implements AutoCloseable {
                         meters.count(action.name(), answered.code(), begun);
                         return answered;
                     })
-                    .thenCompose(this::paced);
+                    .thenCompose(answer -> paced(answer, request.account()));
         } catch (RuntimeException | Error failure) {
             var refusal = refusal(id, failure, CmqError.INTERNAL_ERROR);
             meters.count(RequestMeters.NO_ACTION, refusal.code(), begun);
@@ -121,12 +119,15 @@ public final class Requests implements AutoCloseable {
         Unattended.after(threads, pause, task);
     }
 
-    private CompletableFuture<Answer> paced(Answer answer) {
+    private CompletableFuture<Answer> paced(Answer answer, String account) {
         if (answer.code() != CmqError.THROTTLED.code() && answer.code() != CmqError.INTERFACE_FREQUENCY.code()) {
             return CompletableFuture.completedFuture(answer);
         }
         var late = new CompletableFuture<Answer>();
-        later(THROTTLED_PAUSE, () -> late.complete(answer));
+        later(throttled.next(account), () -> {
+            throttled.ended(account);
+            late.complete(answer);
+        });
         return late;
     }
 

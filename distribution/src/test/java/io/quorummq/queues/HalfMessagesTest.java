@@ -190,6 +190,15 @@ final class HalfMessagesTest {
     }
 
     @Test
+    void noRateRefusesADecision() {
+        var user = withQueue("");
+        var ids = Stream.generate(() -> prepare(user, "x")).limit(10).toList();
+        shared.command("tenant set " + user.tenant + " maxQps=1");
+
+        assertThat(ids).map(id -> confirm(user, id, "commit")).containsOnly("ok");
+    }
+
+    @Test
     void theyGoWithTheirQueueAndOtherQueuesTakeNone() {
         var user = withQueue("");
         var id = prepare(user, "x");

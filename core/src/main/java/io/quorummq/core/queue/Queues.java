@@ -81,6 +81,7 @@ public final class Queues {
     /** Counts a request of the caller, or refuses it with 4480/10460. An operator's own work is never refused: it may be to lift a limit. */
     public void admit(Traffic traffic) {
         broker().tenants()
+                .filter(tenants -> traffic != Traffic.DECIDE)
                 .filter(tenants -> traffic != Traffic.OTHER || !isOperator(tenants))
                 .ifPresent(tenants -> tenants.admit(tenant, traffic));
     }

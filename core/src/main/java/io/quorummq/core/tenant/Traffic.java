@@ -6,5 +6,7 @@ public enum Traffic {
     SEND,
     RECEIVE,
     SETTLE,
+    /** Of a half message, whose send was counted. Never refused: the TCP SDK would not hear it, and lose the message. */
+    DECIDE,
     OTHER
 }

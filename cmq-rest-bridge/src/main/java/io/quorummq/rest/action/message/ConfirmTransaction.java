@@ -23,6 +23,6 @@ public final class ConfirmTransaction implements QueueAction {
 
     @Override
     public Traffic traffic() {
-        return Traffic.SETTLE;
+        return Traffic.DECIDE;
     }
 }

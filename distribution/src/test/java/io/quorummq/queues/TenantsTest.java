@@ -305,6 +305,37 @@ final class TenantsTest {
     }
 
     @Test
+    void whoManagesATenantSeesItsClientsAndWorksOnItsTemporaryQueues() throws Exception {
+        var application = shared.tenant("");
+        var manager = shared.user(application.tenant, "--role=quorummq-admin");
+        var other = shared.tenant("");
+        var connection = application.connect(Jms.CORE);
+        connection.start();
+        var session = connection.createSession(Session.SESSION_TRANSACTED);
+        var temporary = session.createTemporaryQueue();
+        var name = temporary.getQueueName();
+        session.createProducer(temporary).send(session.createTextMessage("bad"));
+        session.commit();
+        var consumer = session.createConsumer(temporary);
+
+        assertThat(manager.list("DescribeConnections", "connectionList", "user"))
+                .containsExactly(application.id);
+        assertThat(manager.call("DescribeConsumers queueName=" + name).number("totalCount"))
+                .isEqualTo(1);
+        assertThat(other.outcome("DescribeConsumers queueName=" + name)).isEqualTo("4440/10100");
+
+        for (var attempt = 0; attempt < 10; attempt++) {
+            text(consumer);
+            session.rollback();
+        }
+        await().until(() ->
+                manager.list("DescribeDeadLetters", "groupList", "sourceQueue").equals(List.of(name)));
+        assertThat(manager.call("BrowseMessages queueName=DLQ sourceQueue=" + name)
+                        .rows("msgList"))
+                .hasSize(1);
+    }
+
+    @Test
     void aTenantTakesNoAddressOverAndGoesOnlyWhenEmpty() {
         shared.user("default", "").call("DeclareQueue queueName=EU.sales");
         assertThat(shared.refusalOf("tenant create eu")).contains("EU.sales");

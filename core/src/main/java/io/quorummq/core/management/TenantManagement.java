@@ -20,11 +20,7 @@ public record TenantManagement(Management byAddress, TenantName tenant) implemen
     @Override
     public CompletionStage<Browsed> browse(String queue, Browsing what) {
         var asked = new Browsing(
-                renamed(what.selection(), this::addressOf),
-                what.isOfDelayed(),
-                what.offset(),
-                what.limit(),
-                what.bodyLength());
+                what.selection().by(tenant), what.isOfDelayed(), what.offset(), what.limit(), what.bodyLength());
         return byAddress
                 .browse(addressOf(queue), asked)
                 .thenApply(found ->
@@ -121,18 +117,13 @@ public record TenantManagement(Management byAddress, TenantName tenant) implemen
                 move.problem());
     }
 
-    private static Move.Request renamed(Move.Request request, UnaryOperator<String> names) {
+    private Move.Request renamed(Move.Request request, UnaryOperator<String> names) {
         return new Move.Request(
                 request.kind(),
                 names.apply(request.queue()),
-                renamed(request.selection(), names),
+                request.selection().by(tenant),
                 names.apply(request.target()),
                 request.messagesMax(),
                 request.perSecond());
-    }
-
-    private static Selection renamed(Selection selection, UnaryOperator<String> names) {
-        return new Selection(
-                selection.ids(), names.apply(selection.sourceQueue()), selection.reason(), selection.selector());
     }
 }

@@ -44,15 +44,19 @@ record Operator(
 
     /** The queue that this parameter names, to do this with it. */
     Queue queue(String parameter, String name, Permission permission) {
-        var queue = server.locateQueue(name);
-        if (queue == null
-                || !isOfClients(queue)
-                || !reaches(queue.getAddress())
-                || !queue.getName().toString().equals(name)) {
-            throw CmqError.QUEUE_NOT_FOUND.because(parameter, name);
-        }
+        // a tenant's temporary queues have no prefix, nor need those of broker.xml
+        var queue = find(name)
+                .or(() -> tenant.flatMap(own -> find(own.nameOf(name))))
+                .orElseThrow(() -> CmqError.QUEUE_NOT_FOUND.because(parameter, name));
         require(parameter, name, permission, queue.getAddress());
         return queue;
+    }
+
+    private Optional<Queue> find(String name) {
+        return Optional.ofNullable(server.locateQueue(name))
+                .filter(queue -> isOfClients(queue)
+                        && reaches(queue.getAddress())
+                        && queue.getName().toString().equals(name));
     }
 
     void require(String parameter, String value, Permission permission, SimpleString address) {
@@ -76,7 +80,7 @@ record Operator(
     }
 
     boolean isManager() {
-        return account.isEmpty() || permissions.mayManage(account);
+        return account.isEmpty() || permissions.mayManageItsTenant(account);
     }
 
     private Optional<String> lacking(Permission permission, SimpleString address) {

@@ -38,6 +38,13 @@ public final class CallerPermissions {
                 .isEmpty();
     }
 
+    /** The same for the default tenant; for another one, whether it may see all clients of that. */
+    public boolean mayManageItsTenant(String account) {
+        var own = tenantOf(account)
+                .addressOf(server.getConfiguration().getManagementAddress().toString());
+        return security.lacking(account, SimpleString.of(own), CheckType.MANAGE).isEmpty();
+    }
+
     private Optional<String> looked(String account, Permission permission, SimpleString address) {
         return switch (permission) {
             case SEND -> security.lacking(account, address, CheckType.SEND);

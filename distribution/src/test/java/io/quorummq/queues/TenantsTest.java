@@ -353,6 +353,29 @@ final class TenantsTest {
     }
 
     @Test
+    void nobodyInheritsTheMovesAndTracesOfADeletedTenant() {
+        var old = shared.tenant("");
+        old.call("CreateQueue queueName=q trace=1");
+        old.call("SendMessage queueName=q msgBody=x");
+        var move = old.call("DiscardMessages queueName=q").text("moveId");
+        await().until(() ->
+                !old.list("QueryMessageTrace queueName=q", "eventList", "msgId").isEmpty());
+        old.call("DeleteQueue queueName=q");
+        shared.command("credential remove " + old.id);
+        shared.command("tenant delete " + old.tenant);
+        assertThat(shared.user("default", "").list("DescribeMoves", "moveList", "moveId"))
+                .doesNotContain(move);
+
+        shared.command("tenant create " + old.tenant);
+        var heir = shared.user(old.tenant, "");
+        heir.call("CreateQueue queueName=q trace=1");
+        assertThat(heir.call("DescribeMoves").number("totalCount")).isZero();
+        shared.node.restartAfter(Duration.ZERO);
+        assertThat(heir.list("QueryMessageTrace queueName=q", "eventList", "msgId"))
+                .isEmpty();
+    }
+
+    @Test
     void definitionsAreThoseOfOneTenant(@TempDir Path directory) throws IOException {
         var from = shared.tenant("");
         var to = shared.tenant("");

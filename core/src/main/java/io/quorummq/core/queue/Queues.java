@@ -150,13 +150,20 @@ public final class Queues {
         var broker = broker();
         var queue = QueueNames.forgiving(broker, name.in(tenant));
         require(broker, Permission.RECEIVE, queue.name());
-        return broker.traces().find(Destination.queue(queue.name().address()), query);
+        return broker.traces().find(Destination.queue(queue.name().address()), own(query));
     }
 
     /** The same of a topic. */
     public CompletionStage<TracePage> trace(TopicName name, TraceQuery query) {
         return broker().traces()
-                .find(Destination.topic(topics().getToReceive(name).name().address()), query);
+                .find(Destination.topic(topics().getToReceive(name).name().address()), own(query));
+    }
+
+    /** Traces outlive their queues, and so a deleted tenant of the same name. */
+    private TraceQuery own(TraceQuery query) {
+        return broker().tenants()
+                .map(tenants -> query.notBefore(tenants.get(tenant).createdMillis()))
+                .orElse(query);
     }
 
     /** The queues and topics of every name, as the same caller may see them. */

@@ -4,10 +4,18 @@ package io.quorummq.core.tenant;
 import java.util.HashMap;
 import java.util.Map;
 
-/** A tenant with the limits that were set for it. */
-public record Tenant(TenantName name, Map<Quota, Long> limits) {
+/**
+ * A tenant with the limits that were set for it.
+ *
+ * @param createdMillis by the cluster's clock: what is older under its name was another's
+ */
+public record Tenant(TenantName name, Map<Quota, Long> limits, long createdMillis) {
     public Tenant {
         limits = Map.copyOf(limits);
+    }
+
+    public Tenant(TenantName name, Map<Quota, Long> limits) {
+        this(name, limits, 0);
     }
 
     /** {@link Quota#NONE} where none was set. */
@@ -21,6 +29,6 @@ public record Tenant(TenantName name, Map<Quota, Long> limits) {
         var after = new HashMap<>(limits);
         after.putAll(changes);
         after.values().removeIf(limit -> limit == Quota.NONE);
-        return new Tenant(name, after);
+        return new Tenant(name, after, createdMillis);
     }
 }

@@ -20,6 +20,9 @@ public interface Tenants {
 
     boolean exists(TenantName name);
 
+    /** Refuses with 4000/10110 one that does not exist. */
+    Tenant get(TenantName name);
+
     /** Ordered by name, the default tenant included. */
     List<Figures> figures(Predicate<TenantName> wanted);
 

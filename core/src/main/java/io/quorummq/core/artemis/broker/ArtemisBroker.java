@@ -102,7 +102,13 @@ public final class ArtemisBroker implements Broker {
         this.deletion = new LeasedDeletion(server, answers);
         this.control = new Calls(server.getExecutorFactory().getExecutor());
         this.tenants = new ArtemisTenants(
-                server, context.part(TenantEngine.class), credentials, permissions::mayManage, areAllUpgraded, control);
+                server,
+                context.part(TenantEngine.class),
+                credentials,
+                permissions::mayManage,
+                areAllUpgraded,
+                control,
+                context.clock());
         this.topics = new ArtemisTopics(
                 server, context.part(TopicEngine.class), permissions, limits, context.clock(), control);
     }

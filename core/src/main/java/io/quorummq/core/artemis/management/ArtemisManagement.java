@@ -42,13 +42,13 @@ record ArtemisManagement(
     @Override
     public Move move(Move.Request request) {
         var move = new RunningMove(request, operator, transfers, nanoTime);
-        running.start(move, operator.tenants().owners());
+        running.start(move, operator.tenants().at(move.address()));
         return move.progress();
     }
 
     @Override
     public List<Move> moves() {
-        return running.all().stream()
+        return own().stream()
                 .filter(move -> operator.sees(move.address()))
                 .map(RunningMove::progress)
                 .toList();
@@ -56,7 +56,7 @@ record ArtemisManagement(
 
     @Override
     public CompletionStage<Move> cancel(String moveId) {
-        var move = running.all().stream()
+        var move = own().stream()
                 .filter(any -> any.progress().id().equals(moveId) && operator.reaches(any.address()))
                 .findAny()
                 .orElseThrow(() -> CmqError.PARAMETERS_ERROR.because("moveId", moveId, "one that DescribeMoves lists"));
@@ -95,6 +95,12 @@ record ArtemisManagement(
             declarations().remove(name);
             return null;
         });
+    }
+
+    private List<RunningMove> own() {
+        return operator.tenant()
+                .map(name -> running.of(operator.tenants().of(name)))
+                .orElseGet(running::all);
     }
 
     private Declarations declarations() {

@@ -2,12 +2,14 @@
 package io.quorummq.core.artemis.management;
 
 import io.quorummq.core.CmqError;
-import io.quorummq.core.artemis.tenant.Owners;
+import io.quorummq.core.artemis.tenant.TenantUsage;
 import io.quorummq.core.management.Move;
 import java.util.ArrayDeque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
-/** The moves of this leadership that run, and the last that ended. */
+/** The moves of this leadership that run, and the last that ended, of each tenant. */
 final class Moves {
     /** Each may hold a page in memory. */
     private static final int RUNNING_MAX = 8;
@@ -17,27 +19,29 @@ final class Moves {
 
     private static final int ENDED_MAX = 50;
 
-    private final ArrayDeque<RunningMove> newestFirst = new ArrayDeque<>();
+    /** Not by name: a tenant that takes the name of a deleted one begins without its moves. */
+    private final Map<TenantUsage, ArrayDeque<RunningMove>> newestFirst = new HashMap<>();
 
-    synchronized void start(RunningMove move, Owners owners) {
-        var tenant = owners.of(move.address().toString());
-        var most = tenant.isDefault() ? RUNNING_MAX : RUNNING_OF_TENANT_MAX;
-        var ended = newestFirst.stream()
+    synchronized void start(RunningMove move, TenantUsage tenant) {
+        newestFirst.keySet().removeIf(TenantUsage::isDeleted);
+        var own = newestFirst.computeIfAbsent(tenant, first -> new ArrayDeque<>());
+        var most = tenant.name().isDefault() ? RUNNING_MAX : RUNNING_OF_TENANT_MAX;
+        var ended = own.stream()
                 .filter(other -> other.progress().state() != Move.State.RUNNING)
                 .toList();
-        var running = newestFirst.stream()
-                .filter(other -> !ended.contains(other)
-                        && owners.of(other.address().toString()).equals(tenant))
-                .count();
-        if (running >= most) {
+        if (own.size() - ended.size() >= most) {
             throw CmqError.PARAMETERS_ERROR.because("running moves", most, "fewer; wait for one, or cancel it");
         }
-        ended.stream().skip(ENDED_MAX).forEach(newestFirst::remove);
-        newestFirst.addFirst(move);
+        ended.stream().skip(ENDED_MAX).forEach(own::remove);
+        own.addFirst(move);
         move.goOn();
     }
 
+    synchronized List<RunningMove> of(TenantUsage tenant) {
+        return List.copyOf(newestFirst.getOrDefault(tenant, new ArrayDeque<>()));
+    }
+
     synchronized List<RunningMove> all() {
-        return List.copyOf(newestFirst);
+        return newestFirst.values().stream().flatMap(ArrayDeque::stream).toList();
     }
 }

@@ -10,6 +10,7 @@ import io.quorummq.core.tenant.Tenants;
 import io.quorummq.core.tenant.Traffic;
 import io.quorummq.core.thread.Calls;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
@@ -34,7 +35,8 @@ public record ArtemisTenants(
         Credentials credentials,
         Predicate<String> operators,
         BooleanSupplier areAllUpgraded,
-        Calls control)
+        Calls control,
+        InstantSource clock)
         implements Tenants {
     private static final int TENANTS_MAX = 1000;
 
@@ -71,6 +73,11 @@ public record ArtemisTenants(
     }
 
     @Override
+    public Tenant get(TenantName name) {
+        return engine.of(name).tenant();
+    }
+
+    @Override
     public List<Figures> figures(Predicate<TenantName> wanted) {
         return engine.usages().values().stream()
                 .filter(usage -> wanted.test(usage.name()))
@@ -99,7 +106,7 @@ public record ArtemisTenants(
             // Artemis makes queues under this lock: none comes up between the look and the change of owner
             synchronized (server.getPostOffice()) {
                 requireFree(tenant.name());
-                engine.store(tenant);
+                engine.store(new Tenant(tenant.name(), tenant.limits(), clock.millis()));
                 queues.serve(queues.match());
             }
             queues.create();

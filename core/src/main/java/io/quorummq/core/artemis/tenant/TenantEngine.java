@@ -115,6 +115,7 @@ public final class TenantEngine implements EnginePart, ActiveMQServerAddressPlug
     void remove(TenantName name) throws Exception {
         records.delete(name);
         owners.remove(name);
+        of(name).delete();
         usages.remove(name);
         census.forget(name);
     }

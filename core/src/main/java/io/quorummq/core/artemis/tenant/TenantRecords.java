@@ -7,13 +7,15 @@ import io.quorummq.core.tenant.Tenant;
 import io.quorummq.core.tenant.TenantName;
 import java.util.EnumMap;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.StringJoiner;
 import java.util.function.Supplier;
 import org.apache.activemq.artemis.core.persistence.StorageManager;
 
-/** The stored form of tenants: the number of the format, then {@code maxQps=100} for each limit, with blanks between. */
+/** The stored form of tenants: the number of the format, then {@code created=MILLIS}, then {@code maxQps=100} for each limit, with blanks between. */
 final class TenantRecords {
     private static final String FORMAT = "1";
+    private static final String CREATED = "created";
     private static final String ENDED = "ended";
 
     private final KeyValueRecords records;
@@ -38,16 +40,20 @@ final class TenantRecords {
         }
         var limits = new EnumMap<Quota, Long>(Quota.class);
         for (var quota : Quota.values()) {
-            var key = quota.parameter() + "=";
-            words.stream()
-                    .filter(word -> word.startsWith(key))
-                    .forEach(word -> limits.put(quota, Long.parseLong(word.substring(key.length()))));
+            number(words, quota.parameter()).ifPresent(limit -> limits.put(quota, limit));
         }
-        return new Tenant(name, limits);
+        return new Tenant(name, limits, number(words, CREATED).orElse(0));
+    }
+
+    private static OptionalLong number(List<String> words, String key) {
+        return words.stream()
+                .filter(word -> word.startsWith(key + "="))
+                .mapToLong(word -> Long.parseLong(word.substring(key.length() + 1)))
+                .findFirst();
     }
 
     void store(Tenant tenant) throws Exception {
-        var words = new StringJoiner(" ").add(FORMAT);
+        var words = new StringJoiner(" ").add(FORMAT).add(CREATED + "=" + tenant.createdMillis());
         tenant.limits().forEach((quota, limit) -> words.add(quota.parameter() + "=" + limit));
         records.store(tenant.name().value(), words.toString());
     }

@@ -22,6 +22,7 @@ public final class TenantUsage {
     private final Set<Queue> queues = ConcurrentHashMap.newKeySet();
     private final Set<Object> connections = ConcurrentHashMap.newKeySet();
     private volatile Tenant tenant;
+    private volatile boolean isDeleted;
 
     TenantUsage(Tenant first, HiddenTotals ofBroker) {
         tenant = first;
@@ -39,6 +40,14 @@ public final class TenantUsage {
 
     void change(Tenant now) {
         tenant = now;
+    }
+
+    void delete() {
+        isDeleted = true;
+    }
+
+    public boolean isDeleted() {
+        return isDeleted;
     }
 
     public RateLimiter rate() {

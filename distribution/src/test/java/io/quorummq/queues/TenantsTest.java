@@ -307,7 +307,7 @@ final class TenantsTest {
     @Test
     void whoManagesATenantSeesItsClientsAndWorksOnItsTemporaryQueues() throws Exception {
         var application = shared.tenant("");
-        var manager = shared.user(application.tenant, "--role=quorummq-admin");
+        var manager = shared.user(application.tenant, "");
         var other = shared.tenant("");
         var connection = application.connect(Jms.CORE);
         connection.start();

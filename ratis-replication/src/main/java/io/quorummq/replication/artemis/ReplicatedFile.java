@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.artemis;
 
+import io.quorummq.core.artemis.storage.DeletedWhileReadException;
 import io.quorummq.replication.artemis.ReplicatedFiles.Writing;
 import io.quorummq.replication.leadership.FencedException;
 import io.quorummq.replication.leadership.LeaderFile;
@@ -203,7 +204,7 @@ final class ReplicatedFile implements SequentialFile {
             if (callback != null) {
                 Confirmation.fail(callback, e);
             }
-            throw reported(e);
+            throw file != null && file.isDeleted() ? new DeletedWhileReadException(name) : reported(e);
         }
     }
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.artemis;
 
+import io.quorummq.core.artemis.storage.DeletedWhileReadException;
 import io.quorummq.replication.leadership.LeaderFile;
 import io.quorummq.replication.leadership.LeaderFiles;
 import io.quorummq.replication.store.FileName;
@@ -122,7 +123,10 @@ final class ReplicatedFiles implements SequentialFileFactory {
 
     @Override
     public void onIOError(Throwable failure, @Nullable String message, @Nullable String file) {
-        errors.onIOException(failure, message, file);
+        // Artemis reports whatever keeps it from reading a page
+        if (!(failure instanceof DeletedWhileReadException)) {
+            errors.onIOException(failure, message, file);
+        }
     }
 
     void onIOError(IOException failure, String file) {

@@ -97,6 +97,19 @@ public class EnginePagingStore extends PagingStoreImpl {
         return credits;
     }
 
+    /** What one reader of a queue has consumed is cleaned up while another is about to read it: then it is a page that is not there. */
+    @Override
+    public @Nullable Page usePage(long pageId, boolean createEntry, boolean createFile) {
+        try {
+            return super.usePage(pageId, createEntry, createFile);
+        } catch (RuntimeException e) {
+            if (e.getCause() instanceof DeletedWhileReadException) {
+                return super.usePage(pageId, createEntry, createFile);
+            }
+            throw e;
+        }
+    }
+
     /** Whether Artemis would take a message that comes now, and drop it. */
     public boolean drops() {
         if (manager.isDiskFull()

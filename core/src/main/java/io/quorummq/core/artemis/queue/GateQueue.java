@@ -335,7 +335,7 @@ public final class GateQueue extends QueueImpl implements Traced, DeadLetterSour
 
     @Override
     public int deleteMatchingReferences(int flushLimit, @Nullable Filter filter, AckReason reason) throws Exception {
-        return purge.delete(filter, reason, () -> super.deleteMatchingReferences(flushLimit, filter, reason));
+        return purge.delete(filter, reason, paced -> super.deleteMatchingReferences(flushLimit, paced, reason));
     }
 
     @Override

@@ -36,6 +36,11 @@ final class Purge {
     private final ClearedMessages cleared;
     private final XaBranches branches;
 
+    /** Artemis' own. */
+    interface Deletion {
+        int of(Filter matching) throws Exception;
+    }
+
     Purge(
             GateQueue queue,
             StorageManager storage,
@@ -57,7 +62,7 @@ final class Purge {
      * @param waiting deletes what Artemis sees, and answers how many
      * @return how many were deleted
      */
-    int delete(@Nullable Filter filter, AckReason reason, Callable<Integer> waiting) throws Exception {
+    int delete(@Nullable Filter filter, AckReason reason, Deletion waiting) throws Exception {
         if (filter == null) {
             cleared.add(); // what is given back meanwhile is not to go and wait in a bucket
         }
@@ -65,7 +70,7 @@ final class Purge {
         var count = filter == null ? clearBuckets() : deleteInBuckets(filter);
         // twice: while pages are read, more may be hidden
         count += deleteHidden(filter, reason);
-        count += deleteWaiting(waiting);
+        count += deleteWaiting(() -> waiting.of(new PacedDeletion(queue, storage, filter)));
         if (filter == null) {
             count += delete(takeRest(), reason);
         }

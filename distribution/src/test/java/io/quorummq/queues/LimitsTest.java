@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.quorummq.config.Port;
 import io.quorummq.queues.SharedNode.Jms;
 import io.quorummq.queues.SharedNode.User;
 import jakarta.jms.JMSException;
@@ -14,6 +15,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
+import org.apache.activemq.artemis.api.core.QueueConfiguration;
+import org.apache.activemq.artemis.api.core.RoutingType;
+import org.apache.activemq.artemis.api.core.client.ActiveMQClient;
+import org.apache.activemq.artemis.api.core.client.ClientRequestor;
+import org.apache.activemq.artemis.api.core.management.ManagementHelper;
+import org.apache.activemq.artemis.api.core.management.ResourceNames;
 import org.apache.qpid.jms.JmsConnection;
 import org.apache.qpid.jms.JmsSendTimedOutException;
 import org.junit.jupiter.api.AfterAll;
@@ -115,6 +122,37 @@ final class LimitsTest {
         user.call("DeleteQueue queueName=both");
         user.call("DeleteTopic topicName=news");
         assertThat(used(user)).containsOnly(0L);
+    }
+
+    @Test
+    void aQueueThatAnOperatorTurnsIntoASubscriptionCountsAsOne() throws Exception {
+        var user = shared.tenant("");
+        user.call("CreateQueue queueName=both");
+        user.call("CreateTopic topicName=both");
+        assertThat(used(user)).containsExactly(1L, 1L, 0L);
+
+        changeRouting(user.address("both"), RoutingType.MULTICAST);
+        assertThat(used(user)).containsExactly(0L, 1L, 1L);
+        changeRouting(user.address("both"), RoutingType.ANYCAST);
+        assertThat(used(user)).containsExactly(1L, 1L, 0L);
+    }
+
+    private void changeRouting(String queue, RoutingType routing) throws Exception {
+        var operator = TestNode.CREDENTIAL;
+        try (var locator = ActiveMQClient.createServerLocator("tcp://127.0.0.1:" + shared.node.port(Port.CORE));
+                var factory = locator.createSessionFactory();
+                var core =
+                        factory.createSession(operator.secretId(), operator.secretKey(), false, true, true, false, 0)) {
+            var management = new ClientRequestor(core, "activemq.management");
+            core.start();
+            var request = core.createMessage(false);
+            var wanted = QueueConfiguration.of(queue).setRoutingType(routing);
+            ManagementHelper.putOperationInvocation(request, ResourceNames.BROKER, "updateQueue", wanted.toJSON());
+            var answer = management.request(request, SharedNode.PATIENCE);
+            assertThat(ManagementHelper.hasOperationSucceeded(answer))
+                    .as("%s", ManagementHelper.getResult(answer))
+                    .isTrue();
+        }
     }
 
     private static List<Long> used(User user) {

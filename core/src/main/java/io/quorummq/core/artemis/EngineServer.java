@@ -23,6 +23,7 @@ import io.quorummq.core.artemis.security.OpenWireClients;
 import io.quorummq.core.artemis.selector.Selectors;
 import io.quorummq.core.artemis.storage.Storage;
 import io.quorummq.core.artemis.tenant.Owners;
+import io.quorummq.core.artemis.tenant.TenantEngine;
 import io.quorummq.core.artemis.topic.TopicEngine;
 import java.io.File;
 import java.util.List;
@@ -233,11 +234,15 @@ final class EngineServer extends SessionServer {
 
     /** Forced are the changes that {@code broker.xml} asks for. */
     @Override
-    public Queue updateQueue(QueueConfiguration queue, boolean forced) throws Exception {
+    public @Nullable Queue updateQueue(QueueConfiguration queue, boolean forced) throws Exception {
         if (forced) {
             declared.settle(queue);
         }
-        return super.updateQueue(queue, forced);
+        var updated = super.updateQueue(queue, forced);
+        if (updated != null) {
+            context.part(TenantEngine.class).afterUpdateQueue(updated);
+        }
+        return updated;
     }
 
     @Override

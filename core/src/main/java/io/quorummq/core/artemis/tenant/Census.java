@@ -8,6 +8,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.postoffice.Binding;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.core.server.impl.AddressInfo;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerAddressPlugin;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerBindingPlugin;
@@ -67,6 +68,10 @@ final class Census implements ActiveMQServerAddressPlugin, ActiveMQServerBinding
     @Override
     public void afterAddBinding(Binding binding) {
         at(binding.getAddress()).add(binding);
+    }
+
+    void afterUpdateQueue(Queue queue) {
+        at(queue.getAddress()).update(queue.getName());
     }
 
     @Override

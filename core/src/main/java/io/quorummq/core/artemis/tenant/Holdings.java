@@ -44,7 +44,7 @@ final class Holdings {
         topics.remove(name);
     }
 
-    void add(Binding binding) {
+    synchronized void add(Binding binding) {
         var name = binding.getUniqueName();
         bindings.put(name, binding);
         if (!isQueue(binding)) {
@@ -54,7 +54,16 @@ final class Holdings {
         }
     }
 
-    void remove(Binding binding) {
+    /** A queue may have become a subscription, or the other way round. */
+    synchronized void update(SimpleString name) {
+        var binding = bindings.get(name);
+        if (binding != null) {
+            (isQueue(binding) ? subscriptions : queues).remove(name);
+            add(binding);
+        }
+    }
+
+    synchronized void remove(Binding binding) {
         var name = binding.getUniqueName();
         bindings.remove(name);
         queues.remove(name);

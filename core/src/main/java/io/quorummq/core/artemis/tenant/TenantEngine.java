@@ -15,6 +15,7 @@ import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.core.server.impl.AddressInfo;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerAddressPlugin;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerBasePlugin;
@@ -150,6 +151,11 @@ public final class TenantEngine implements EnginePart, ActiveMQServerAddressPlug
     public void requireRoomForSubscription(SimpleString topic) {
         var usage = at(topic);
         usage.require(Quota.SUBSCRIPTIONS, () -> holdingsOf(usage.name()).subscriptions() + 1);
+    }
+
+    /** Artemis tells no plugin of this. */
+    public void afterUpdateQueue(Queue queue) {
+        census.afterUpdateQueue(queue);
     }
 
     Holdings holdingsOf(TenantName name) {

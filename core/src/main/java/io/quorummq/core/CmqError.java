@@ -116,6 +116,11 @@ public enum CmqError {
         return moduleCode;
     }
 
+    /** Whether an answer with this code says that the caller is too fast, and may try again. */
+    public static boolean isThrottling(int code) {
+        return code == THROTTLED.code || code == INTERFACE_FREQUENCY.code;
+    }
+
     /** This refusal in CMQ's own words, for texts that name no parameter. */
     public CmqException exception() {
         return new CmqException(this, text);

@@ -120,7 +120,7 @@ public final class Requests implements AutoCloseable {
     }
 
     private CompletableFuture<Answer> paced(Answer answer, String account) {
-        if (answer.code() != CmqError.THROTTLED.code() && answer.code() != CmqError.INTERFACE_FREQUENCY.code()) {
+        if (!CmqError.isThrottling(answer.code())) {
             return CompletableFuture.completedFuture(answer);
         }
         var late = new CompletableFuture<Answer>();

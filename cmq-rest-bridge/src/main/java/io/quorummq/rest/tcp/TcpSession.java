@@ -31,12 +31,6 @@ public final class TcpSession implements ClientConnection {
     private static final int NOT_AUTHENTICATED = 306;
     private static final int ALREADY_AUTHENTICATED = 307;
     private static final Duration QUERY_PAUSE = Duration.ofSeconds(1);
-    private static final Set<Integer> WORTH_ASKING_AGAIN = Set.of(
-            CmqError.SUCCESS.code(),
-            CmqError.NO_MESSAGE.code(),
-            CmqError.INTERNAL_ERROR.code(),
-            CmqError.THROTTLED.code(),
-            CmqError.INTERFACE_FREQUENCY.code());
 
     private final Requests requests;
     private final TcpLogins logins;
@@ -149,8 +143,7 @@ public final class TcpSession implements ClientConnection {
                         "ReceiveTransactionQuery",
                         Map.of("queueName", queue, "pollingWaitSeconds", "30")),
                 (reply, bug) -> {
-                    if (bug != null
-                            || !WORTH_ASKING_AGAIN.contains(reply.outcome().code())) {
+                    if (bug != null || !isWorthAskingAgain(reply.outcome().code())) {
                         transactional.remove(queue.toLowerCase(Locale.ROOT));
                         return;
                     }
@@ -165,6 +158,13 @@ public final class TcpSession implements ClientConnection {
                             reply.outcome() == CmqError.SUCCESS ? Duration.ZERO : QUERY_PAUSE,
                             () -> relayQueries(caller, queue));
                 });
+    }
+
+    private static boolean isWorthAskingAgain(int code) {
+        return code == CmqError.SUCCESS.code()
+                || code == CmqError.NO_MESSAGE.code()
+                || code == CmqError.INTERNAL_ERROR.code()
+                || CmqError.isThrottling(code);
     }
 
     private CompletableFuture<Reply> call(Credential caller, long id, String action, Map<String, String> parameters) {

@@ -41,9 +41,7 @@ record CmqSend(int producer, long firstNumber, int messages, long due) {
     }
 
     private static boolean isThrottled(Throwable failure) {
-        return FutureFailure.cause(failure) instanceof CmqRefusal refusal
-                && (refusal.code() == CmqError.THROTTLED.code()
-                        || refusal.code() == CmqError.INTERFACE_FREQUENCY.code());
+        return FutureFailure.cause(failure) instanceof CmqRefusal refusal && CmqError.isThrottling(refusal.code());
     }
 
     private void confirmed(Load load) {

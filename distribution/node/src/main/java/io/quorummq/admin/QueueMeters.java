@@ -8,7 +8,6 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
 import io.quorummq.core.management.Counts;
-import io.quorummq.core.management.Inventory;
 import io.quorummq.core.management.Inventory.QueueFigures;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -43,9 +42,9 @@ final class QueueMeters {
     }
 
     /** Takes the figures of now; queues that are not among them are gone. */
-    void refresh(Inventory inventory) {
-        now = inventory.now();
-        var all = inventory.queues().stream().filter(QueueFigures::isDurable).toList();
+    void refresh(long time, List<QueueFigures> figures, int connected) {
+        now = time;
+        var all = figures.stream().filter(QueueFigures::isDurable).toList();
         var chosen = new HashMap<String, Counts>();
         all.stream()
                 .filter(queue -> !queue.id().isEmpty())
@@ -60,7 +59,7 @@ final class QueueMeters {
         show(chosen);
         set(queues, all.size());
         set(omitted, all.size() - chosen.size());
-        set(connections, inventory.connections().size());
+        set(connections, connected);
     }
 
     /** A node that does not lead has none. */

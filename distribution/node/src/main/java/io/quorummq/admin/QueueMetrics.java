@@ -11,7 +11,6 @@ import io.quorummq.core.queue.Broker;
 import io.quorummq.core.tenant.TenantName;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -38,22 +37,25 @@ final class QueueMetrics implements AutoCloseable {
     }
 
     private String scrape(Optional<Broker> leading, Function<Broker, Inventory> seen, Predicate<TenantName> wanted) {
-        var inventory = leading.map(seen);
-        inventory.ifPresentOrElse(queues::refresh, queues::clear);
-        others.register(
-                leading.map(broker -> countOthers(broker, inventory.orElseThrow()))
-                        .orElse(List.of()),
-                true);
+        leading.ifPresentOrElse(broker -> refresh(broker, seen.apply(broker)), this::clear);
         tenants.refresh(leading, wanted);
         return registry.scrape();
     }
 
-    private static List<MultiGauge.Row<?>> countOthers(Broker broker, Inventory seen) {
-        var all = broker.otherQueues();
-        var names = all.isEmpty()
-                ? Set.of()
-                : seen.queues().stream().map(QueueFigures::name).collect(Collectors.toSet());
-        return all.stream()
+    private void refresh(Broker broker, Inventory seen) {
+        var figures = seen.queues();
+        queues.refresh(seen.now(), figures, seen.connections().size());
+        others.register(countOthers(broker, figures), true);
+    }
+
+    private void clear() {
+        queues.clear();
+        others.register(List.of(), true);
+    }
+
+    private static List<MultiGauge.Row<?>> countOthers(Broker broker, List<QueueFigures> seen) {
+        var names = seen.stream().map(QueueFigures::name).collect(Collectors.toSet());
+        return broker.otherQueues().stream()
                 .filter(queue -> names.contains(queue.name()))
                 .limit(OTHERS_MAX)
                 .<MultiGauge.Row<?>>map(queue ->

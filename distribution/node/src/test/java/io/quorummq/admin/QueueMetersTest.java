@@ -11,13 +11,15 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 final class QueueMetersTest {
+    private static final long NOW = 60_000;
+
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final QueueMeters meters = new QueueMeters(registry);
 
     @Test
     void whatOnlyGrowsIsACounterAndAQueueThatIsGoneIsNotShown() {
-        meters.refresh(new FixedInventory(List.of(queue("com.a", 1), queue("b", 1))));
-        meters.refresh(new FixedInventory(List.of(queue("com.a", 5))));
+        meters.refresh(NOW, List.of(queue("com.a", 1), queue("b", 1)), 0);
+        meters.refresh(NOW, List.of(queue("com.a", 5)), 0);
 
         assertThat(registry.scrape().replace('"', '`').lines())
                 .contains(
@@ -34,8 +36,8 @@ final class QueueMetersTest {
 
     @Test
     void ofTooManyQueuesTheFullestAreShown() {
-        meters.refresh(new FixedInventory(
-                IntStream.range(0, 2003).mapToObj(n -> queue("q" + n, n)).toList()));
+        meters.refresh(
+                NOW, IntStream.range(0, 2003).mapToObj(n -> queue("q" + n, n)).toList(), 0);
 
         assertThat(registry.scrape())
                 .contains("quorummq_queues 2003.0", "quorummq_queues_omitted 3.0", "\"q3\"")

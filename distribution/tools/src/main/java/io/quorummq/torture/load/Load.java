@@ -9,7 +9,6 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
@@ -33,13 +32,10 @@ public final class Load implements AutoCloseable {
     /** Told late rather than early, and what is sent again was under way before. */
     private static final long INTERRUPTED_BEFORE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    private static final int TWO_PHASE_SENDERS = 3;
-
     private final Access access;
     private final History history;
     private final LoadSettings settings;
     private final LongSupplier nanoTime;
-    private final RandomGenerator random;
     private final Names names;
     private final Clients clients;
     private final Queues queues;
@@ -47,10 +43,8 @@ public final class Load implements AutoCloseable {
     private final Instant began;
     private final Silences silences;
     private final LastFailures failures = new LastFailures();
-    private final HalfCounts halves = new HalfCounts();
-    private final Witness witness;
     private final Pace pace;
-    private final Workers senders;
+    private final Senders senders;
     private final Workers consumers;
     private final Shift shift;
     private final Receivers receivers;
@@ -75,19 +69,19 @@ public final class Load implements AutoCloseable {
         this.history = history;
         this.settings = settings;
         this.nanoTime = nanoTime;
-        this.random = random;
         this.names = new Names(Long.toString(clock.millis(), Character.MAX_RADIX));
         this.clients = new Clients(access, clock, random, new Interruptions(this::interrupted));
         this.queues = new Queues(clients.caller());
         this.rewinding = new Rewinding(clients.caller(), Queues.ORDERED);
         this.began = clock.instant();
         this.silences = new Silences(nanoTime);
-        this.witness = new Witness(history, silences, failures, nanoTime);
+        var witness = new Witness(history, silences, failures, nanoTime);
         this.pace = new Pace(settings.ratePerSecond(), nanoTime);
-        this.senders = new Workers(nanoTime, STOP_MAX);
+        this.senders =
+                new Senders(clients, names, settings, pace, witness, random, () -> new Workers(nanoTime, STOP_MAX));
         this.consumers = new Workers(nanoTime, STOP_MAX);
         this.shift = new Shift(consumers, nanoTime);
-        this.receivers = new Receivers(clients, names, shift, witness, random());
+        this.receivers = new Receivers(clients, names, shift, witness, new SplittableRandom(random.nextLong()));
         this.endpoint = new PushEndpoint(access.cmq().get(0), shift, witness);
         this.topic = new Topic(clients.caller(), endpoint);
     }
@@ -96,49 +90,10 @@ public final class Load implements AutoCloseable {
     public void start() throws Exception {
         queues.create();
         if (settings.outlets().hasQueues()) {
-            sendToQueues();
+            senders.start(queues.allowHalfMessages());
         }
         startConsumers();
-        if (settings.outlets() == Outlets.TOPIC) {
-            for (int team = 0; team < settings.publishersPerKind(); team++) {
-                publish(team, Mix.PUBLISHED_IN_BULK_BY_HTTP, Mix.PUBLISHED_IN_BULK);
-            }
-        } else if (settings.outlets() == Outlets.ALL) {
-            publish(0, Mix.PUBLISHED_BY_HTTP, Mix.SHARED_BY_JMS);
-        }
-    }
-
-    private void sendToQueues() throws Exception {
-        if (queues.allowHalfMessages()) {
-            var name = "half." + names.run();
-            var length = settings.bodyLength();
-            senders.start(
-                    name, new HalfSender(name, clients.caller(), length, pace, senders, witness, random(), halves));
-        }
-        var delayed = new Mix(0, 20, 0, 8, settings.delaySecondsMin(), settings.delaySecondsMax());
-        for (var protocol : Protocol.values()) {
-            for (int n = 1; n <= settings.sendersPerProtocol(); n++) {
-                send(protocol, Queues.SHARED, n, protocol == Protocol.HTTP ? Mix.SHARED_BY_HTTP : Mix.SHARED_BY_JMS);
-            }
-            send(protocol, Queues.ORDERED, 1, Mix.IN_ORDER);
-            for (int n = 1; n <= settings.delayedPerProtocol(); n++) {
-                send(protocol, Queues.LATER, n, delayed);
-            }
-        }
-        send(Protocol.HTTP, Queues.LEASED, 1, Mix.SINGLE);
-    }
-
-    /** To subscriptions that exist. */
-    private void publish(int team, Mix byHttp, Mix byJms) {
-        publish(Protocol.HTTP, 2 * team + 1, byHttp);
-        publish(Protocol.HTTP, 2 * team + 2, byHttp, "blue", "red");
-        publish(Protocol.CORE, team + 1, byJms, "red");
-        publish(Protocol.AMQP, team + 1, byJms, "blue");
-        publish(Protocol.OPENWIRE, team + 1, byJms, "green");
-    }
-
-    private void publish(Protocol protocol, int number, Mix mix, String... tags) {
-        send(protocol, Outlet.topic(Topic.NAME, List.of(tags)), number, mix);
+        senders.publish();
     }
 
     /** Lets consumers go to work, and no senders: to see what is there still; the cluster serves. */
@@ -152,67 +107,19 @@ public final class Load implements AutoCloseable {
         }
     }
 
-    private void send(Protocol protocol, String queue, int number, Mix mix) {
-        send(protocol, Outlet.queue(queue), number, mix);
-    }
-
-    private void send(Protocol protocol, Outlet outlet, int number, Mix mix) {
-        var name = names.client(protocol, outlet.name(), "s", number);
-        var client = clients.sending(protocol, outlet);
-        senders.start(
-                name, new Sender(name, protocol, client, mix, settings.bodyLength(), pace, senders, witness, random()));
-    }
-
     /** Lets clients of each kind go to work, beside all others, that repeat each send under its duplicate id until it is answered. */
     public Guests repeatSends() throws Exception {
-        var guests = new Guests(new Workers(nanoTime, STOP_MAX));
-        for (var protocol : Protocol.values()) {
-            repeatSends(
-                    guests, protocol, protocol.label(), () -> clients.sending(protocol, Outlet.queue(Queues.SHARED)));
-        }
-        repeatSends(guests, Protocol.CORE, "api", () -> clients.sendingByCoreApi(Queues.SHARED));
-        return guests;
-    }
-
-    private void repeatSends(Guests guests, Protocol protocol, String kind, Callable<SendingClient> maker)
-            throws Exception {
-        var name = kind + ".r" + guests.number() + "." + names.run();
-        var client = new ImpatientClient(List.of(maker.call(), maker.call()), guests);
-        guests.start(
-                name,
-                workers -> new Sender(
-                        name, protocol, client, Mix.ONCE, settings.bodyLength(), pace, workers, witness, random()));
+        return senders.repeatSends();
     }
 
     /** Lets clients go to work, beside all others, that commit in two phases, and repeat what is not answered. */
     public Guests commitInTwoPhases() {
-        var guests = new Guests(new Workers(nanoTime, STOP_MAX));
-        for (var n = 1; n <= TWO_PHASE_SENDERS; n++) {
-            var name = "xa" + n + ".r" + guests.number() + "." + names.run();
-            var links = List.of(new XaLink(access), new XaLink(access));
-            guests.start(
-                    name,
-                    workers -> new TwoPhaseSender(
-                            name,
-                            links,
-                            Queues.SHARED,
-                            settings.bodyLength(),
-                            pace,
-                            workers,
-                            witness,
-                            random(),
-                            guests));
-        }
-        return guests;
+        return senders.commitInTwoPhases(access);
     }
 
     /** A client lost its node, be it that nobody broke anything. */
     private void interrupted() {
         history.disturbed(history.now() - INTERRUPTED_BEFORE_NANOS);
-    }
-
-    private RandomGenerator random() {
-        return new SplittableRandom(random.nextLong());
     }
 
     /** To be called right before the fault of this name breaks something; more than once if it breaks more. */
@@ -248,7 +155,7 @@ public final class Load implements AutoCloseable {
     }
 
     public HalfCounts halves() {
-        return halves;
+        return senders.halves();
     }
 
     /** The names of the queues that are sent to. */
@@ -313,7 +220,7 @@ public final class Load implements AutoCloseable {
      */
     public void stopSending() throws InterruptedException {
         silences.settle();
-        senders.stop();
+        senders.regulars().stop();
     }
 
     /**
@@ -354,7 +261,13 @@ public final class Load implements AutoCloseable {
 
     /** Takes what comes again after {@link #rewind}, be it another load's; fails if a message is missing that was acknowledged. */
     public int takeRewound() throws Exception {
-        return rewinding.takeAll(again -> history.missing(names::isOfOrdered, again));
+        var again = rewinding.takeAll();
+        var missing = history.missing(names::isOfOrdered, again);
+        if (!missing.isEmpty()) {
+            throw new LoadFailure(missing.size() + " acknowledged messages did not come again after a rewind, such as "
+                    + missing.get(0));
+        }
+        return again.size();
     }
 
     /** Whether consumers had to make new connections to be given all that was left. */
@@ -382,10 +295,10 @@ public final class Load implements AutoCloseable {
     /** Ends all clients, whatever they are doing. */
     @Override
     public void close() {
-        senders.interrupt();
+        senders.regulars().interrupt();
         consumers.interrupt();
         try {
-            senders.join(CLOSE_MAX);
+            senders.regulars().join(CLOSE_MAX);
             consumers.join(CLOSE_MAX);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -3,10 +3,8 @@ package io.quorummq.torture.load;
 
 import java.time.Instant;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Function;
 
 /** Sends a queue back that was consumed to its end, and takes everything once more. */
 final class Rewinding {
@@ -30,8 +28,8 @@ final class Rewinding {
         caller.make(cmq -> cmq.call("RewindQueue", parameters));
     }
 
-    /** How many come, until the queue is empty; fails if their names lack one. Then nothing is kept any more. */
-    int takeAll(Function<Set<String>, List<String>> lacking) throws Exception {
+    /** The names of all that come, until the queue is empty. Then nothing is kept any more. */
+    Set<String> takeAll() throws Exception {
         var names = new HashSet<String>();
         var client = new HttpReceivingClient(caller, queue);
         while (Queues.messages(caller, queue) > 0) {
@@ -42,11 +40,6 @@ final class Rewinding {
             }
         }
         caller.make(cmq -> cmq.setQueueAttributes(queue, Map.of("rewindSeconds", "0")));
-        var missing = lacking.apply(names);
-        if (!missing.isEmpty()) {
-            throw new LoadFailure(missing.size() + " acknowledged messages did not come again after a rewind, such as "
-                    + missing.get(0));
-        }
-        return names.size();
+        return names;
     }
 }

@@ -12,7 +12,9 @@ import io.quorummq.openwire.ClassicClient;
 import jakarta.jms.Connection;
 import jakarta.jms.ConnectionFactory;
 import jakarta.jms.JMSException;
+import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
+import jakarta.jms.TextMessage;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -73,6 +75,11 @@ final class SharedNode implements AutoCloseable {
         var id = "AKID" + numbers.incrementAndGet();
         command("credential add " + id + " --secret-key=" + KEY + " --tenant=" + tenant + " " + options);
         return new User(tenant, id);
+    }
+
+    /** Of the next message. */
+    static String text(MessageConsumer consumer) throws JMSException {
+        return ((TextMessage) consumer.receive(PATIENCE)).getText();
     }
 
     void closeClients() throws Exception {

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.queues;
 
-import static io.quorummq.queues.SharedNode.PATIENCE;
+import static io.quorummq.queues.SharedNode.text;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -13,12 +13,9 @@ import io.quorummq.queues.SharedNode.Jms;
 import io.quorummq.queues.SharedNode.User;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageConsumer;
-import jakarta.jms.Session;
-import jakarta.jms.TextMessage;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -277,117 +274,6 @@ final class TenantsTest {
     }
 
     @Test
-    void deadLettersStayWithTheirTenant() throws Exception {
-        var owner = shared.tenant("");
-        var other = shared.tenant("");
-        owner.call("CreateQueue queueName=work");
-        owner.call("SendMessage queueName=work msgBody=bad");
-        shared.node.restartAfter(Duration.ZERO);
-        try (var connection = owner.connect(Jms.CORE)) {
-            connection.start();
-            var session = connection.createSession(Session.SESSION_TRANSACTED);
-            var consumer = session.createConsumer(session.createQueue(owner.address("work")));
-            for (var attempt = 0; attempt < 10; attempt++) {
-                text(consumer);
-                session.rollback();
-            }
-        }
-        await().until(() ->
-                owner.list("DescribeDeadLetters", "groupList", "sourceQueue").equals(List.of("work")));
-        for (var user : List.of(other, shared.user("default", ""))) {
-            assertThat(user.outcome("ReceiveMessage queueName=DLQ")).isEqualTo("7000/10200");
-            assertThat(user.call("DescribeDeadLetters").number("msgCount")).isZero();
-        }
-        owner.call("MoveMessages queueName=DLQ sourceQueue=work");
-        assertThat(owner.call("ReceiveMessage queueName=work pollingWaitSeconds=20")
-                        .text("msgBody"))
-                .isEqualTo("bad");
-    }
-
-    @Test
-    void whoManagesATenantSeesItsClientsAndWorksOnItsTemporaryQueues() throws Exception {
-        var application = shared.tenant("");
-        var manager = shared.user(application.tenant, "");
-        var other = shared.tenant("");
-        var connection = application.connect(Jms.CORE);
-        connection.start();
-        var session = connection.createSession(Session.SESSION_TRANSACTED);
-        var temporary = session.createTemporaryQueue();
-        var name = temporary.getQueueName();
-        session.createProducer(temporary).send(session.createTextMessage("bad"));
-        session.commit();
-        var consumer = session.createConsumer(temporary);
-
-        assertThat(manager.list("DescribeConnections", "connectionList", "user"))
-                .containsExactly(application.id);
-        assertThat(manager.call("DescribeConsumers queueName=" + name).number("totalCount"))
-                .isEqualTo(1);
-        assertThat(other.outcome("DescribeConsumers queueName=" + name)).isEqualTo("4440/10100");
-
-        for (var attempt = 0; attempt < 10; attempt++) {
-            text(consumer);
-            session.rollback();
-        }
-        await().until(() ->
-                manager.list("DescribeDeadLetters", "groupList", "sourceQueue").equals(List.of(name)));
-        assertThat(manager.call("BrowseMessages queueName=DLQ sourceQueue=" + name)
-                        .rows("msgList"))
-                .hasSize(1);
-    }
-
-    @Test
-    void aTenantTakesNoAddressOverAndGoesOnlyWhenEmpty() {
-        shared.user("default", "").call("DeclareQueue queueName=EU.sales");
-        assertThat(shared.refusalOf("tenant create eu")).contains("EU.sales");
-        assertThat(shared.refusalOf("tenant create activemq")).contains("none of");
-        assertThat(shared.refusalOf("credential add --tenant nobody")).contains("there is no tenant nobody");
-        var user = shared.tenant("");
-        user.call("CreateQueue queueName=q");
-        assertThat(shared.refusalOf("tenant delete " + user.tenant)).contains(user.id);
-        shared.command("credential remove " + user.id);
-        assertThat(shared.refusalOf("tenant delete " + user.tenant)).contains("1 queues");
-        shared.command("queue delete q --tenant " + user.tenant);
-        shared.command("tenant delete " + user.tenant);
-        shared.node.restartAfter(Duration.ZERO);
-        shared.command("tenant create " + user.tenant);
-    }
-
-    @Test
-    void nobodyInheritsTheMovesAndTracesOfADeletedTenant() {
-        var old = shared.tenant("");
-        old.call("CreateQueue queueName=q trace=1");
-        old.call("SendMessage queueName=q msgBody=x");
-        var move = old.call("DiscardMessages queueName=q").text("moveId");
-        await().until(() ->
-                !old.list("QueryMessageTrace queueName=q", "eventList", "msgId").isEmpty());
-        old.call("DeleteQueue queueName=q");
-        shared.command("credential remove " + old.id);
-        shared.command("tenant delete " + old.tenant);
-        assertThat(shared.user("default", "").list("DescribeMoves", "moveList", "moveId"))
-                .doesNotContain(move);
-
-        shared.command("tenant create " + old.tenant);
-        var heir = shared.user(old.tenant, "");
-        heir.call("CreateQueue queueName=q trace=1");
-        assertThat(heir.call("DescribeMoves").number("totalCount")).isZero();
-        shared.node.restartAfter(Duration.ZERO);
-        assertThat(heir.list("QueryMessageTrace queueName=q", "eventList", "msgId"))
-                .isEmpty();
-    }
-
-    @Test
-    void definitionsAreThoseOfOneTenant(@TempDir Path directory) throws IOException {
-        var from = shared.tenant("");
-        var to = shared.tenant("");
-        var file = directory.resolve("definitions.json");
-        from.call("CreateQueue queueName=q maxQps=7 deadLetterQueueName=DLQ policy=0 maxReceiveCount=2");
-        shared.command("definitions export " + file + " --tenant " + from.tenant);
-        assertThat(Files.readString(file)).contains(from.id).doesNotContain(to.id, TestNode.CREDENTIAL.secretId());
-        shared.command("definitions import " + file + " --no-users --tenant " + to.tenant);
-        assertThat(to.call("GetQueueAttributes queueName=q").number("qps")).isEqualTo(7);
-    }
-
-    @Test
     void oddNamesLeadNowhere() throws Exception {
         var user = shared.tenant("");
         var other = shared.tenant("");
@@ -450,10 +336,6 @@ final class TenantsTest {
                     .close();
         }
         assertThat(user.list("DescribeQueues", "queueList", "queueName")).containsExactly("DLQ", "ExpiryQueue");
-    }
-
-    private static String text(MessageConsumer consumer) throws JMSException {
-        return ((TextMessage) consumer.receive(PATIENCE)).getText();
     }
 
     /** Clients differ in whether they hear of a refusal; what counts is that it has no effect. */

@@ -5,11 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorummq.replication.artemis.EngineFixture;
-import io.quorummq.replication.leadership.HeldLog;
-import io.quorummq.replication.leadership.WritingLimits;
+import io.quorummq.replication.artemis.HeldEngine;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.apache.activemq.artemis.api.core.SimpleString;
@@ -20,41 +18,30 @@ import org.junit.jupiter.api.io.TempDir;
 /** A queue that is deleted has two readers, and what one has consumed is cleaned up under the other. */
 final class DeletedPageTest {
     private static final long PAGE = 99;
-    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(60);
 
     @Test
     void aPageThatIsDeletedWhileItIsReadIsEmptyAndCostsNoLeadership(@TempDir Path directory) throws Exception {
-        var limits = new WritingLimits(256 << 10, 1 << 20, 4, 64L << 20, PATIENCE_NANOS, PATIENCE_NANOS);
-        try (var log = new HeldLog(directory.resolve("files"), limits)) {
-            var files = log.files();
-            var fixture = new EngineFixture(directory);
-            var engine = fixture.engine(files);
-            engine.start();
-            try {
-                send(fixture);
-                var store = engine.server().getPagingManager().getPageStore(SimpleString.of(EngineFixture.PAGED));
-                var records = recordsOf(store);
-                log.hold();
-                var file = store.newPageObject(PAGE).getFile();
-                file.open();
-                for (var copies = 0; copies < 10; copies++) {
-                    file.writeDirect(records.duplicate(), false);
-                }
-                var read = new FutureTask<>(() -> store.usePage(PAGE));
-                var reader = new Thread(read);
-                reader.start();
-                await().until(() -> reader.getState() == Thread.State.TIMED_WAITING);
-
-                file.delete();
-                log.release();
-
-                assertThat(read.get(60, TimeUnit.SECONDS).getMessages().size()).isZero();
-                assertThat(files.isFenced()).isFalse();
-            } finally {
-                log.release();
-                files.fence("the test is over");
-                engine.abandon(Duration.ofSeconds(20));
+        try (var held = HeldEngine.start(directory)) {
+            var log = held.log();
+            send(held.fixture());
+            var store = held.engine().server().getPagingManager().getPageStore(SimpleString.of(EngineFixture.PAGED));
+            var records = recordsOf(store);
+            log.hold();
+            var file = store.newPageObject(PAGE).getFile();
+            file.open();
+            for (var copies = 0; copies < 10; copies++) {
+                file.writeDirect(records.duplicate(), false);
             }
+            var read = new FutureTask<>(() -> store.usePage(PAGE));
+            var reader = new Thread(read);
+            reader.start();
+            await().until(() -> reader.getState() == Thread.State.TIMED_WAITING);
+
+            file.delete();
+            log.release();
+
+            assertThat(read.get(60, TimeUnit.SECONDS).getMessages().size()).isZero();
+            assertThat(held.files().isFenced()).isFalse();
         }
     }
 

@@ -5,8 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorummq.replication.artemis.EngineFixture;
-import io.quorummq.replication.leadership.HeldLog;
-import io.quorummq.replication.leadership.WritingLimits;
+import io.quorummq.replication.artemis.HeldEngine;
 import jakarta.jms.Session;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,40 +21,29 @@ import org.junit.jupiter.api.io.TempDir;
 final class PacedDeletionTest {
     private static final int MESSAGES = 2000;
     private static final int BODY_BYTES = 30_000;
-    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(60);
 
     @Test
     void aDeletionReadsNoFurtherWhileNothingOfItIsStored(@TempDir Path directory) throws Exception {
-        var limits = new WritingLimits(256 << 10, 1 << 20, 4, 64L << 20, PATIENCE_NANOS, PATIENCE_NANOS);
-        try (var log = new HeldLog(directory.resolve("files"), limits)) {
-            var files = log.files();
-            var fixture = new EngineFixture(directory);
-            var engine = fixture.engine(files);
-            engine.start();
-            try {
-                send(fixture);
-                var queue = engine.server().locateQueue(EngineFixture.PAGED);
-                // without a filter the deletion would wait for the log before it reads anything
-                var all = FilterImpl.createFilter("AMQPriority >= 0");
-                log.hold();
-                var deletion = new FutureTask<>(() -> queue.deleteMatchingReferences(all));
-                var thread = new Thread(deletion);
-                thread.start();
-                await().atMost(Duration.ofSeconds(30))
-                        .untilAsserted(() -> assertThat(thread.getStackTrace())
-                                .anyMatch(frame -> frame.getMethodName().equals("waitOnOperations")));
+        try (var held = HeldEngine.start(directory)) {
+            var log = held.log();
+            send(held.fixture());
+            var queue = held.engine().server().locateQueue(EngineFixture.PAGED);
+            // without a filter the deletion would wait for the log before it reads anything
+            var all = FilterImpl.createFilter("AMQPriority >= 0");
+            log.hold();
+            var deletion = new FutureTask<>(() -> queue.deleteMatchingReferences(all));
+            var thread = new Thread(deletion);
+            thread.start();
+            await().atMost(Duration.ofSeconds(30))
+                    .untilAsserted(() -> assertThat(thread.getStackTrace())
+                            .anyMatch(frame -> frame.getMethodName().equals("waitOnOperations")));
 
-                assertThat(deletion).isNotDone();
-                assertThat(queue.getDeliveringCount()).isLessThan(MESSAGES * 3 / 4);
+            assertThat(deletion).isNotDone();
+            assertThat(queue.getDeliveringCount()).isLessThan(MESSAGES * 3 / 4);
 
-                log.release();
-                assertThat(deletion.get(60, TimeUnit.SECONDS)).isEqualTo(MESSAGES);
-                await().until(() -> queue.getMessageCount() == 0);
-            } finally {
-                log.release();
-                files.fence("the test is over");
-                engine.abandon(Duration.ofSeconds(20));
-            }
+            log.release();
+            assertThat(deletion.get(60, TimeUnit.SECONDS)).isEqualTo(MESSAGES);
+            await().until(() -> queue.getMessageCount() == 0);
         }
     }
 

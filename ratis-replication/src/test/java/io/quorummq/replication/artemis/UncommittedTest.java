@@ -9,7 +9,6 @@ import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.artemis.EmbeddedArtemis;
 import io.quorummq.replication.leadership.HeldLog;
 import io.quorummq.replication.leadership.LeaderFiles;
-import io.quorummq.replication.leadership.WritingLimits;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.Queue;
@@ -44,6 +43,7 @@ final class UncommittedTest {
     @TempDir
     Path directory;
 
+    private HeldEngine held;
     private HeldLog log;
     private LeaderFiles files;
     private EngineFixture fixture;
@@ -51,22 +51,16 @@ final class UncommittedTest {
 
     @BeforeEach
     void open() throws Exception {
-        log = new HeldLog(
-                directory.resolve("files"),
-                new WritingLimits(
-                        256 << 10, 1 << 20, 4, 64L << 20, TimeUnit.SECONDS.toNanos(10), TimeUnit.SECONDS.toNanos(60)));
-        files = log.files();
-        fixture = new EngineFixture(directory);
-        engine = fixture.engine(files);
-        engine.start();
+        held = HeldEngine.start(directory);
+        log = held.log();
+        files = held.files();
+        fixture = held.fixture();
+        engine = held.engine();
     }
 
     @AfterEach
     void close() {
-        log.release();
-        files.fence("the test is over");
-        engine.abandon(STOP_MAX);
-        log.close();
+        held.close();
     }
 
     @ParameterizedTest

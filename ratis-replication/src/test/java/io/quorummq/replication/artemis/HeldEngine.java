@@ -1,0 +1,34 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.replication.artemis;
+
+import io.quorummq.core.artemis.EmbeddedArtemis;
+import io.quorummq.replication.leadership.HeldLog;
+import io.quorummq.replication.leadership.LeaderFiles;
+import io.quorummq.replication.leadership.WritingLimits;
+import java.nio.file.Path;
+import java.time.Duration;
+
+/** An engine that serves over a log whose commits a test can hold back. */
+public record HeldEngine(HeldLog log, LeaderFiles files, EngineFixture fixture, EmbeddedArtemis engine)
+        implements AutoCloseable {
+    private static final long PATIENCE_NANOS = Duration.ofSeconds(60).toNanos();
+    private static final Duration STOP_MAX = Duration.ofSeconds(20);
+
+    public static HeldEngine start(Path directory) throws Exception {
+        var limits = new WritingLimits(256 << 10, 1 << 20, 4, 64L << 20, PATIENCE_NANOS, PATIENCE_NANOS);
+        var log = new HeldLog(directory.resolve("files"), limits);
+        var files = log.files();
+        var fixture = new EngineFixture(directory);
+        var engine = fixture.engine(files);
+        engine.start();
+        return new HeldEngine(log, files, fixture, engine);
+    }
+
+    @Override
+    public void close() {
+        log.release();
+        files.fence("the test is over");
+        engine.abandon(STOP_MAX);
+        log.close();
+    }
+}

@@ -58,8 +58,12 @@ final class ReplicatedPages extends PagingStoreFactoryNIO {
         return new ReplicatedPagingStore(engine, this, errors.files(), answers, address, settings, null, executor);
     }
 
+    /** Artemis asks twice while it starts, and throws the first answer away after it has read the last page of each address. */
     @Override
     public List<PagingStore> reloadStores(HierarchicalRepository<AddressSettings> settings) throws IOException {
+        if (!getPagingManager().isStarted()) {
+            return List.of();
+        }
         var stores = new ArrayList<PagingStore>();
         for (var directory : directories()) {
             var address = addressOf(directory);

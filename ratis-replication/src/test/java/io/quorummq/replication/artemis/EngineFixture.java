@@ -4,6 +4,7 @@ package io.quorummq.replication.artemis;
 import io.quorummq.core.artemis.BrokerConfiguration;
 import io.quorummq.core.artemis.EmbeddedArtemis;
 import io.quorummq.core.artemis.EngineSettings;
+import io.quorummq.core.artemis.storage.Storage;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.replication.FreePort;
 import io.quorummq.replication.leadership.LeaderFiles;
@@ -61,12 +62,20 @@ public final class EngineFixture {
 
     /** An engine for the leadership that these files belong to; not yet started. */
     public EmbeddedArtemis engine(LeaderFiles files) throws IOException {
+        return engine(storage(files));
+    }
+
+    Storage storage(LeaderFiles files) {
+        return new ReplicatedStorage(files, GROUP, home);
+    }
+
+    EmbeddedArtemis engine(Storage storage) throws IOException {
         var file = home.resolve("broker.xml");
         Files.writeString(file, BROKER_XML.formatted(more, port));
         return new EmbeddedArtemis(
                 BrokerConfiguration.read(file, home),
                 EngineSettings.DEFAULT,
-                new ReplicatedStorage(files, GROUP, home),
+                storage,
                 id -> Optional.of(CREDENTIAL)
                         .filter(known -> !isRemoved && known.secretId().equals(id)),
                 InstantSource.system(),

@@ -1,0 +1,75 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.replication.artemis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorummq.core.artemis.storage.Storage;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiFunction;
+import org.apache.activemq.artemis.core.paging.PagingStore;
+import org.apache.activemq.artemis.core.paging.PagingStoreFactory;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Everybody waits while the next leader loads the last page of each address. */
+final class PageLoadingTest {
+    private final List<String> loaded = new ArrayList<>();
+
+    @Test
+    void theNextLeaderLoadsThePagesOfAnAddressOnce(@TempDir Path directory) throws Exception {
+        try (var held = HeldEngine.start(directory)) {
+            var fixture = held.fixture();
+            try (var connection = fixture.core();
+                    var session = connection.createSession()) {
+                var producer = session.createProducer(session.createQueue(EngineFixture.PAGED));
+                for (var text : List.of("one", "two", "three")) {
+                    producer.send(session.createTextMessage(text));
+                }
+            }
+            held.engine().close();
+            held.files().sync();
+
+            try (var next =
+                    fixture.engine(notingLoads(fixture.storage(held.log().files())))) {
+                next.start();
+                assertThat(loaded).containsExactly(EngineFixture.PAGED);
+                try (var connection = fixture.core();
+                        var session = connection.createSession()) {
+                    var consumer = session.createConsumer(session.createQueue(EngineFixture.PAGED));
+                    for (var text : List.of("one", "two", "three")) {
+                        assertThat(consumer.receive(20_000).getBody(String.class))
+                                .isEqualTo(text);
+                    }
+                }
+            }
+        }
+    }
+
+    private Storage notingLoads(Storage storage) {
+        return withAnswers(
+                Storage.class,
+                storage,
+                (method, answer) -> answer instanceof PagingStoreFactory pages
+                        ? withAnswers(PagingStoreFactory.class, pages, this::note)
+                        : answer);
+    }
+
+    private Object note(String method, Object answer) {
+        if (method.equals("reloadStores")) {
+            ((List<?>) answer)
+                    .forEach(store ->
+                            loaded.add(((PagingStore) store).getAddress().toString()));
+        }
+        return answer;
+    }
+
+    private static <T> T withAnswers(Class<T> type, T real, BiFunction<String, Object, Object> change) {
+        InvocationHandler calls =
+                (proxy, method, arguments) -> change.apply(method.getName(), method.invoke(real, arguments));
+        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, calls));
+    }
+}

@@ -143,6 +143,7 @@ final class DrainingSender extends ProtonServerSenderContext {
 
     private void drained() {
         isDraining = false;
+        connection.instantFlush(); // Proton would write the end ahead of transfers that do not fit into its buffer
         sender.drained();
         connection.instantFlush();
         super.onFlow(sender.getCredit(), false);

@@ -143,7 +143,7 @@ public final class QuorumMqConnectionFactory
     private JmsConnectionFactory qpid() {
         var parsed = QuorumMqUri.parse(uri);
         try {
-            var factory = new JmsConnectionFactory(parsed.toQpid());
+            var factory = new QpidFactory(parsed.toQpid());
             if (secretId != null) {
                 factory.setUsername(secretId);
             }

@@ -24,11 +24,12 @@ public record Access(List<URI> cmq, List<String> core, List<String> amqp, Creden
 
     /**
      * The same for Qpid JMS. Its pauses would double up to half a minute, and it would come back that much later than the
-     * leader.
+     * leader; and it would wait for ever for a node that is lost while a transaction is begun anew.
      */
     public static final String AMQP_FAILOVER =
-            "?failover.maxReconnectDelay=100&jms.connectTimeout=5000" + "&failover.nested.amqp.idleTimeout="
-                    + AMQP_IDLE_MILLIS + "&failover.nested.transport.connectTimeout=2000";
+            "?failover.maxReconnectDelay=100&jms.connectTimeout=5000&jms.requestTimeout=60000"
+                    + "&failover.nested.amqp.idleTimeout=" + AMQP_IDLE_MILLIS
+                    + "&failover.nested.transport.connectTimeout=2000";
 
     /**
      * The same for the client of ActiveMQ Classic, which would retry ever more rarely, take half a minute to notice a silent node, and

@@ -1,0 +1,20 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.jms;
+
+import java.net.URI;
+import org.apache.qpid.jms.JmsConnectionFactory;
+import org.apache.qpid.jms.provider.Provider;
+
+/** Qpid's factory, whose connections have a {@link RecoveryTimeout}. */
+final class QpidFactory extends JmsConnectionFactory {
+    private static final long serialVersionUID = 1L;
+
+    QpidFactory(String uri) {
+        super(uri);
+    }
+
+    @Override
+    protected Provider createProvider(URI uri) throws Exception {
+        return new RecoveryTimeout(super.createProvider(uri));
+    }
+}

@@ -1,0 +1,89 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.jms;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/** Stands between clients and a broker, and ends their connections as the death of a node does. */
+final class CuttingProxy implements AutoCloseable {
+    /** An AMQP body whose value is a {@code declare}, which begins a transaction. */
+    private static final String DECLARE = "\0Sw\0S1";
+
+    private final ServerSocket entrance = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+    private final List<Socket> ends = new CopyOnWriteArrayList<>();
+    private final AtomicBoolean cutsAtDeclare = new AtomicBoolean();
+    private final CountDownLatch secondCut = new CountDownLatch(1);
+
+    CuttingProxy(int target) throws IOException {
+        inBackground(() -> accept(target));
+    }
+
+    int port() {
+        return entrance.getLocalPort();
+    }
+
+    /** Now, and once more in place of the next {@code declare}; returns after that. */
+    void cutTwice() throws IOException, InterruptedException {
+        cutsAtDeclare.set(true);
+        cut();
+        secondCut.await();
+    }
+
+    private void accept(int target) throws IOException {
+        while (true) {
+            var client = entrance.accept();
+            var broker = new Socket(InetAddress.getLoopbackAddress(), target);
+            ends.addAll(List.of(client, broker));
+            inBackground(() -> carry(client, broker));
+            inBackground(() -> broker.getInputStream().transferTo(client.getOutputStream()));
+        }
+    }
+
+    private void carry(Socket client, Socket broker) throws IOException {
+        var bytes = new byte[64 << 10];
+        for (int count; (count = client.getInputStream().read(bytes)) > 0; ) {
+            if (new String(bytes, 0, count, ISO_8859_1).contains(DECLARE) && cutsAtDeclare.getAndSet(false)) {
+                cut();
+                secondCut.countDown();
+                return;
+            }
+            broker.getOutputStream().write(bytes, 0, count);
+        }
+    }
+
+    private void cut() throws IOException {
+        for (var end : ends) {
+            end.close();
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        entrance.close();
+        cut();
+    }
+
+    private static void inBackground(Work work) {
+        var thread = new Thread(() -> {
+            try {
+                work.run();
+            } catch (IOException cut) {
+                // as was meant
+            }
+        });
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    private interface Work {
+        void run() throws IOException;
+    }
+}

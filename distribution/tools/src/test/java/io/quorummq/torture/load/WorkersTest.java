@@ -26,10 +26,15 @@ final class WorkersTest {
     }
 
     @Test
-    void aWorkerThatHangsIsNamedWithWhatItIsDoing() {
+    void aWorkerThatHangsIsNamedWithWhatItIsDoing() throws Exception {
         var workers = new Workers(System::nanoTime, Duration.ofMillis(1));
         var never = new CountDownLatch(1);
-        workers.start("one", never::await);
+        var begun = new CountDownLatch(1);
+        workers.start("one", () -> {
+            begun.countDown();
+            never.await();
+        });
+        begun.await();
 
         assertThatThrownBy(workers::stop)
                 .isInstanceOf(LoadFailure.class)

@@ -4,6 +4,7 @@ package io.quorummq.torture.load;
 import io.quorummq.jms.CmqTags;
 import jakarta.jms.IllegalStateException;
 import jakarta.jms.JMSException;
+import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
 import java.util.ArrayList;
@@ -33,10 +34,10 @@ final class JmsReceivingClient implements ReceivingClient {
         var received = new ArrayList<Received>();
         try {
             var consuming = consumer();
-            var message = consuming.receive(WAIT_MILLIS);
+            var message = next(consuming, WAIT_MILLIS);
             while (message != null) {
                 received.add(Received.of(message.getBody(String.class)));
-                message = received.size() < batch ? consuming.receive(NEXT_WAIT_MILLIS) : null;
+                message = received.size() < batch ? next(consuming, NEXT_WAIT_MILLIS) : null;
             }
             return received;
         } catch (JMSException e) {
@@ -44,6 +45,15 @@ final class JmsReceivingClient implements ReceivingClient {
                 rollBackAfter(e);
             }
             throw link.noted(e);
+        }
+    }
+
+    /** Artemis' client lets an unchecked exception through while it fails over, which would be taken for one of the judge. */
+    static @Nullable Message next(MessageConsumer consumer, long waitMillis) throws JMSException {
+        try {
+            return consumer.receive(waitMillis);
+        } catch (java.lang.IllegalStateException e) {
+            throw new JMSException(e.getMessage(), null, e);
         }
     }
 

@@ -9,10 +9,10 @@ import org.apache.activemq.artemis.core.server.ActiveMQServers;
 import org.apache.activemq.artemis.core.settings.impl.AddressSettings;
 
 /** A broker that is none of ours, in memory, on a free port. */
-final class PlainArtemis implements AutoCloseable {
+public final class PlainArtemis implements AutoCloseable {
     private final ActiveMQServer server;
 
-    PlainArtemis() throws Exception {
+    public PlainArtemis() throws Exception {
         var configuration = new ConfigurationImpl()
                 .setPersistenceEnabled(false)
                 .setSecurityEnabled(false)
@@ -29,7 +29,7 @@ final class PlainArtemis implements AutoCloseable {
         server.start();
     }
 
-    int port() {
+    public int port() {
         return ((NettyAcceptor) server.getRemotingService().getAcceptor("all")).getActualPort();
     }
 

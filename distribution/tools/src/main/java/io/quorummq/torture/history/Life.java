@@ -74,7 +74,7 @@ final class Life {
 
     synchronized void withdrawn(long now) {
         if (is(ACKNOWLEDGED)) {
-            throw new IllegalStateException("a message that was acknowledged is rolled back no more");
+            throw new Contradiction("a message that was acknowledged is rolled back no more");
         }
         set(true, WITHDRAWN);
         answered = now;
@@ -115,7 +115,7 @@ final class Life {
     private Reception latest(String name, String by, Predicate<Reception> wanted, Predicate<Reception> otherwise) {
         return latest(by, wanted)
                 .or(() -> latest(by, otherwise))
-                .orElseThrow(() -> new IllegalStateException(by + " speaks of " + name + ", which it did not receive"));
+                .orElseThrow(() -> new Contradiction(by + " speaks of " + name + ", which it did not receive"));
     }
 
     private Optional<Reception> latest(String by, Predicate<Reception> wanted) {

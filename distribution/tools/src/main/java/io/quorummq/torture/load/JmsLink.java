@@ -64,16 +64,23 @@ final class JmsLink implements AutoCloseable {
     void rollBack(Session session) throws JMSException {
         try {
             session.rollback();
-        } catch (JMSException e) {
+        } catch (JMSException | RuntimeException e) {
             isUseless = true;
             throw e;
         }
     }
 
-    /** Notes a failure; gives it back, to be thrown. */
-    JMSException noted(JMSException failure) {
-        isUseless = isUseless || failure instanceof IllegalStateException;
-        return failure;
+    /**
+     * Notes a failure; gives it back, to be thrown. Artemis' client lets unchecked exceptions through while it fails over, after
+     * which nobody knows what is in the transaction.
+     */
+    JMSException noted(Exception failure) {
+        if (failure instanceof JMSException told) {
+            isUseless = isUseless || told instanceof IllegalStateException;
+            return told;
+        }
+        isUseless = true;
+        return new JMSException(failure.getMessage(), null, failure);
     }
 
     /** Ends the connection if it is of no use any more; true if it was, and all that was made of it is useless, too. */
@@ -93,7 +100,7 @@ final class JmsLink implements AutoCloseable {
         if (old != null) {
             try {
                 old.close();
-            } catch (JMSException e) {
+            } catch (JMSException | RuntimeException e) {
                 // the connection is gone, which is what was wanted
             }
         }

@@ -4,7 +4,6 @@ package io.quorummq.torture.load;
 import io.quorummq.jms.CmqTags;
 import jakarta.jms.IllegalStateException;
 import jakarta.jms.JMSException;
-import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
 import java.util.ArrayList;
@@ -34,13 +33,13 @@ final class JmsReceivingClient implements ReceivingClient {
         var received = new ArrayList<Received>();
         try {
             var consuming = consumer();
-            var message = next(consuming, WAIT_MILLIS);
+            var message = consuming.receive(WAIT_MILLIS);
             while (message != null) {
                 received.add(Received.of(message.getBody(String.class)));
-                message = received.size() < batch ? next(consuming, NEXT_WAIT_MILLIS) : null;
+                message = received.size() < batch ? consuming.receive(NEXT_WAIT_MILLIS) : null;
             }
             return received;
-        } catch (JMSException e) {
+        } catch (JMSException | RuntimeException e) {
             if (!received.isEmpty()) {
                 rollBackAfter(e);
             }
@@ -48,20 +47,11 @@ final class JmsReceivingClient implements ReceivingClient {
         }
     }
 
-    /** Artemis' client lets an unchecked exception through while it fails over, which would be taken for one of the judge. */
-    static @Nullable Message next(MessageConsumer consumer, long waitMillis) throws JMSException {
-        try {
-            return consumer.receive(waitMillis);
-        } catch (java.lang.IllegalStateException e) {
-            throw new JMSException(e.getMessage(), null, e);
-        }
-    }
-
     /** What came before the failure is not dealt with. */
-    private void rollBackAfter(JMSException failure) {
+    private void rollBackAfter(Exception failure) {
         try {
             link.rollBack(connected());
-        } catch (JMSException e) {
+        } catch (JMSException | RuntimeException e) {
             failure.addSuppressed(e);
         }
     }
@@ -92,17 +82,17 @@ final class JmsReceivingClient implements ReceivingClient {
         try {
             link.commit(committing);
             return List.of();
-        } catch (JMSException e) {
+        } catch (JMSException | RuntimeException e) {
             forgetSession();
             closeAfter(e, committing);
             throw link.noted(e);
         }
     }
 
-    private static void closeAfter(JMSException failure, Session session) {
+    private static void closeAfter(Exception failure, Session session) {
         try {
             session.close();
-        } catch (JMSException e) {
+        } catch (JMSException | RuntimeException e) {
             failure.addSuppressed(e);
         }
     }
@@ -116,13 +106,13 @@ final class JmsReceivingClient implements ReceivingClient {
         try {
             undone = connected();
             link.rollBack(undone);
-        } catch (JMSException e) {
+        } catch (JMSException | RuntimeException e) {
             throw link.noted(e);
         }
         forgetSession();
         try {
             undone.close();
-        } catch (JMSException e) {
+        } catch (JMSException | RuntimeException e) {
             // it ended with its connection
         }
     }

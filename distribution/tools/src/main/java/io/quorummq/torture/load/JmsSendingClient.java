@@ -38,7 +38,7 @@ final class JmsSendingClient implements SendingClient, SendingClient.SideBySide,
     public void send(String body, Duration delay) throws JMSException {
         try {
             single().send(body, delay);
-        } catch (JMSException e) {
+        } catch (JMSException | RuntimeException e) {
             throw link.noted(e);
         }
     }
@@ -57,7 +57,7 @@ final class JmsSendingClient implements SendingClient, SendingClient.SideBySide,
             for (var answer : answers) {
                 var unused = answer.message().get(ACKNOWLEDGEMENT_SECONDS_MAX, TimeUnit.SECONDS);
             }
-        } catch (JMSException e) {
+        } catch (JMSException | RuntimeException e) {
             throw link.noted(e);
         } catch (ExecutionException e) {
             throw e.getCause() instanceof JMSException refused ? link.noted(refused) : e;
@@ -72,7 +72,7 @@ final class JmsSendingClient implements SendingClient, SendingClient.SideBySide,
             message.setStringProperty(DUPLICATE_ID, id);
             sending.producer().setDeliveryDelay(0);
             sending.producer().send(message);
-        } catch (JMSException e) {
+        } catch (JMSException | RuntimeException e) {
             throw link.noted(e);
         }
     }
@@ -83,7 +83,7 @@ final class JmsSendingClient implements SendingClient, SendingClient.SideBySide,
             var session = sendUncommitted(bodies, delay);
             beforeCommit.run();
             session.commit();
-        } catch (JMSException e) {
+        } catch (JMSException | RuntimeException e) {
             throw link.noted(e);
         }
     }
@@ -92,7 +92,7 @@ final class JmsSendingClient implements SendingClient, SendingClient.SideBySide,
     public void sendAndRollBack(List<String> bodies) throws JMSException {
         try {
             link.rollBack(sendUncommitted(bodies, Duration.ZERO));
-        } catch (JMSException e) {
+        } catch (JMSException | RuntimeException e) {
             throw link.noted(e);
         }
     }
@@ -103,17 +103,17 @@ final class JmsSendingClient implements SendingClient, SendingClient.SideBySide,
             for (var body : bodies) {
                 sending.send(body, delay);
             }
-        } catch (JMSException e) {
+        } catch (JMSException | RuntimeException e) {
             rollBackAfter(e, sending.session());
             throw e;
         }
         return sending.session();
     }
 
-    private void rollBackAfter(JMSException failure, Session session) {
+    private void rollBackAfter(Exception failure, Session session) {
         try {
             link.rollBack(session);
-        } catch (JMSException e) {
+        } catch (JMSException | RuntimeException e) {
             failure.addSuppressed(e);
         }
     }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.torture.load;
 
+import io.quorummq.torture.history.Contradiction;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -70,8 +71,8 @@ final class QueueConsumer implements Workers.Work {
             if (!wanted.isEmpty()) {
                 delete(wanted);
             }
-        } catch (IllegalStateException e) {
-            throw e; // of the judge, who was told nonsense: not the cluster's fault
+        } catch (Contradiction e) {
+            throw e;
         } catch (Exception e) {
             witness.history().disturbed(asked);
             if (isAlone) {

@@ -41,7 +41,7 @@ final class XaLink implements AutoCloseable {
         if (old != null) {
             try {
                 old.close();
-            } catch (JMSException e) {
+            } catch (JMSException | RuntimeException e) {
                 // the connection is gone, which is what was wanted
             }
         }

@@ -113,7 +113,7 @@ final class HistoryTest {
     void whatWasAcknowledgedCannotBeRolledBack() {
         send("a-0");
 
-        assertThatThrownBy(() -> history.withdrawn("a-0")).isInstanceOf(IllegalStateException.class);
+        assertThatThrownBy(() -> history.withdrawn("a-0")).isInstanceOf(Contradiction.class);
     }
 
     @Test

@@ -2,9 +2,11 @@
 package io.quorummq.torture.load;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorummq.torture.history.Body;
 import io.quorummq.torture.history.Breach;
+import io.quorummq.torture.history.Contradiction;
 import io.quorummq.torture.history.History;
 import io.quorummq.torture.history.Sent;
 import java.io.IOException;
@@ -80,6 +82,28 @@ final class QueueConsumerTest {
     }
 
     @Test
+    void anUncheckedFailureOfItsLibraryEndsNoConsumer() throws Exception {
+        client.come(received("first"), received("second"));
+        client.failures = 1;
+        client.failure = new IllegalStateException("failing over");
+
+        receive(Habit.NONE);
+
+        assertThat(client.deleted).containsExactly("first", "second");
+    }
+
+    @Test
+    void aConsumerThatContradictsItselfEnds() {
+        client.come(received("handle"));
+        Habit ofAnother = (consumer, received) -> {
+            history.releasing("another", Received.names(received));
+            return received;
+        };
+
+        assertThatThrownBy(() -> receive(ofAnother)).isInstanceOf(Contradiction.class);
+    }
+
+    @Test
     void theHandleOfALeaseThatWasLetEndIsTriedWhenTheMessageComesAgain() throws Exception {
         client.come(received("first"), received("second"));
         client.outdated.add("first");
@@ -133,6 +157,7 @@ final class QueueConsumerTest {
         private final Set<String> outdated = new HashSet<>();
         private final List<String> deleted = new ArrayList<>();
         private final List<String> tried = new ArrayList<>();
+        private Exception failure = new IOException("cut off");
         private int failures;
         private int recoveries;
 
@@ -159,7 +184,7 @@ final class QueueConsumerTest {
         public List<Received> delete(List<Received> received) throws Exception {
             received.forEach(one -> deleted.add(one.handle()));
             if (failures-- > 0) {
-                throw new IOException("cut off");
+                throw failure;
             }
             return received.stream()
                     .filter(one -> outdated.contains(one.handle()))

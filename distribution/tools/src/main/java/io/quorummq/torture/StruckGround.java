@@ -47,6 +47,7 @@ final class StruckGround implements Ground {
         brokenAt = nanoTime.getAsLong(); // what was served before all was mended says nothing
         awaitService();
         load.healed();
+        load.requireNoDeaths();
         return acknowledged() - before;
     }
 

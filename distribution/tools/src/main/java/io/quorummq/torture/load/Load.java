@@ -213,6 +213,12 @@ public final class Load implements AutoCloseable {
         return failures.count();
     }
 
+    /** Fails if a client has died, so that a long run does not go on without it. */
+    public void requireNoDeaths() {
+        senders.regulars().requireNoDeaths();
+        consumers.requireNoDeaths();
+    }
+
     /**
      * Lets all senders end after what they are doing.
      *

@@ -32,6 +32,8 @@ public final class ElectionTimeouts implements DivisionProperties {
     private static final long BEAT_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
     private static final long STILL_NANOS_MAX = TimeUnit.HOURS.toNanos(1);
+    /** After a longer standstill the others have elected, however patient they were. */
+    private static final long GRACE_MILLIS_MAX = 2 * MIN_MILLIS_MAX;
 
     private final String shard;
     private final DivisionProperties configured;
@@ -46,7 +48,11 @@ public final class ElectionTimeouts implements DivisionProperties {
     private volatile long minMillisBefore;
 
     private volatile long aliveAt;
+    private volatile Standstill standstill;
     private long toldMillis;
+
+    /** Of this process, which has run again since that moment. */
+    private record Standstill(long millis, long endedAt) {}
 
     /** What happened since a moment, for a while. */
     private static final class Memory {
@@ -71,6 +77,7 @@ public final class ElectionTimeouts implements DivisionProperties {
         minMillisBefore = minMillis;
         toldMillis = minMillis;
         aliveAt = nanoTicker.getAsLong();
+        standstill = new Standstill(0, aliveAt);
         now = new Memory(aliveAt, 0);
         before = now;
     }
@@ -127,7 +134,11 @@ public final class ElectionTimeouts implements DivisionProperties {
         var millis = stoodStill.toMillis();
         remember(Duration.ofMillis(Math.min(millis, Math.max(now.stillMillis, before.stillMillis))));
         now.stillMillis = Math.max(now.stillMillis, millis);
-        aliveAt = nanoTicker.getAsLong();
+        var time = nanoTicker.getAsLong();
+        if (millis >= graceMillis(time)) {
+            standstill = new Standstill(Math.min(millis, GRACE_MILLIS_MAX), time);
+        }
+        aliveAt = time;
     }
 
     private void remember(Duration silence) {
@@ -160,8 +171,11 @@ public final class ElectionTimeouts implements DivisionProperties {
 
     @Override
     public TimeDuration maxRpcTimeout() {
-        var usual = minMillis * configured.maxRpcTimeoutMs() / configured.minRpcTimeoutMs();
-        return millis(Math.max(usual, minMillisBefore) + ownMillis());
+        return millis(usualMaxMillis() + (Thread.holdsLock(division) ? ownMillis() : 0));
+    }
+
+    private long usualMaxMillis() {
+        return Math.max(minMillis * configured.maxRpcTimeoutMs() / configured.minRpcTimeoutMs(), minMillisBefore);
     }
 
     /**
@@ -169,10 +183,15 @@ public final class ElectionTimeouts implements DivisionProperties {
      * meanwhile: a follower not whether there is a leader, a leader not whether it is alone.
      */
     private long ownMillis() {
-        var stoodStill = Math.min(STILL_NANOS_MAX, nanoTicker.getAsLong() - aliveAt);
-        return stoodStill > BEAT_NANOS_MAX && Thread.holdsLock(division)
-                ? TimeUnit.NANOSECONDS.toMillis(stoodStill)
-                : 0;
+        var time = nanoTicker.getAsLong();
+        var stoodStill = Math.min(STILL_NANOS_MAX, time - aliveAt);
+        return (stoodStill > BEAT_NANOS_MAX ? TimeUnit.NANOSECONDS.toMillis(stoodStill) : 0) + graceMillis(time);
+    }
+
+    /** The process tells at once that it runs again; the answers to its next heartbeats take their time. */
+    private long graceMillis(long time) {
+        var latest = standstill;
+        return TimeUnit.NANOSECONDS.toMillis(time - latest.endedAt()) < usualMaxMillis() ? latest.millis() : 0;
     }
 
     private static TimeDuration millis(long millis) {

@@ -114,6 +114,20 @@ final class ElectionTimeoutsTest {
         assertWaits(500, 1000);
     }
 
+    @Test
+    void theOthersHaveTheirWholeTimeAfterALeaderRunsAgain() {
+        nanos.addAndGet(TimeUnit.SECONDS.toNanos(2));
+        timeouts.alive(Duration.ofSeconds(2));
+
+        synchronized (division) {
+            nanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(900));
+            assertWaits(500, 3000);
+
+            nanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(100));
+            assertWaits(500, 1000);
+        }
+    }
+
     /** Ratis sleeps without its lock. */
     @Test
     void whoeverStoodStillLooksAroundAsSoonAsEver() {

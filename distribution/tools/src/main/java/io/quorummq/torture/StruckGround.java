@@ -27,6 +27,7 @@ final class StruckGround implements Ground {
     private final Pause pause = Pause.real();
     private volatile String fault = "";
     private volatile long brokenAt;
+    private volatile boolean hasMissed;
 
     StruckGround(LocalCluster cluster, Load load, long seed, Consumer<String> notes, LongSupplier nanoTime) {
         this.cluster = cluster;
@@ -138,6 +139,17 @@ final class StruckGround implements Ground {
     @Override
     public void note(String what) {
         notes.accept("  " + what);
+    }
+
+    @Override
+    public void missed(String limit) {
+        hasMissed = true;
+        notes.accept("FAILED: " + fault + ": " + limit);
+    }
+
+    /** Whether any fault has told of a limit that was missed. */
+    boolean hasMissed() {
+        return hasMissed;
     }
 
     /** Faults know nothing of the load. */

@@ -155,6 +155,7 @@ public final class TortureRun {
     private boolean torture(LocalCluster cluster, Baseline baseline) throws Exception {
         var history = new History(nanoTime);
         boolean isWhole;
+        boolean isInTime;
         HalfCounts halves;
         try (var load = load(cluster, history)) {
             halves = load.halves();
@@ -167,7 +168,9 @@ public final class TortureRun {
             var before = load.messages();
             Pause.real().of(WARM_UP);
             tell("%d messages a second are acknowledged".formatted((load.messages() - before) / WARM_UP.toSeconds()));
-            isWhole = strike(new StruckGround(cluster, load, settings.seed(), this::tell, nanoTime));
+            var ground = new StruckGround(cluster, load, settings.seed(), this::tell, nanoTime);
+            isWhole = strike(ground);
+            isInTime = !ground.hasMissed();
             strikes.print(out, load.silences().rows());
             if (isWhole) {
                 tell("draining");
@@ -191,7 +194,12 @@ public final class TortureRun {
         if (isWhole && !verdict.isSound()) {
             tell("FAILED: " + verdict.complaint());
         }
-        return isWhole && areEqual(cluster) && isBack(cluster, baseline) && verdict.isSound() && halves.arePlausible();
+        return isWhole
+                && areEqual(cluster)
+                && isBack(cluster, baseline)
+                && verdict.isSound()
+                && halves.arePlausible()
+                && isInTime;
     }
 
     /** What was deleted only in a memory comes again now, and what waited for the endpoint that failed. */
@@ -221,6 +229,9 @@ public final class TortureRun {
                 strikes.add(fault.name(), ground.struckBy(fault));
             } catch (FaultFailure | ClusterFailure | LoadFailure e) {
                 tell("FAILED: " + fault.name() + ": " + e.getMessage());
+                ground.cluster().nodes().stream()
+                        .filter(node -> !node.isAlive())
+                        .forEach(ended -> tell(ended.lastWords()));
                 return false;
             }
         }

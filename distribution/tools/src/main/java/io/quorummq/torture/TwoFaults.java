@@ -141,5 +141,10 @@ record TwoFaults(Fault first, Fault second) implements Fault {
         public void note(String what) {
             ground.note(what);
         }
+
+        @Override
+        public void missed(String limit) {
+            ground.missed(limit);
+        }
     }
 }

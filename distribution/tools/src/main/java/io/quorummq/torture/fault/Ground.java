@@ -61,6 +61,9 @@ public interface Ground {
     /** Tells the user something about this strike, such as which node it met. */
     void note(String text);
 
+    /** The cluster was slower than promised. The run has failed, but goes on: whether anything is lost is still worth knowing. */
+    void missed(String limit);
+
     /** A time drawn by lot, both ends included. */
     default Duration draw(Duration min, Duration max) {
         return Duration.ofMillis(random().nextLong(min.toMillis(), Math.max(min.toMillis(), max.toMillis()) + 1));

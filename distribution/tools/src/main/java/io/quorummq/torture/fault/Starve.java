@@ -66,7 +66,7 @@ final class Starve implements Fault {
         var elections = term(ground) - termBefore;
         ground.note("%d elections; the longest wait was %d ms".formatted(elections, wait.toMillis()));
         if (elections > ELECTIONS_MAX || wait.compareTo(WAIT_MAX) > 0) {
-            throw new FaultFailure("%d elections, allowed: %d; a client waited for %d ms, allowed: %d"
+            ground.missed("%d elections, allowed: %d; a client waited for %d ms, allowed: %d"
                     .formatted(elections, ELECTIONS_MAX, wait.toMillis(), WAIT_MAX.toMillis()));
         }
         ground.awaitService();

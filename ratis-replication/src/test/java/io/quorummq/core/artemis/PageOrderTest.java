@@ -5,14 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.replication.artemis.EngineFixture;
-import io.quorummq.replication.leadership.HeldLog;
-import io.quorummq.replication.leadership.WritingLimits;
+import io.quorummq.replication.artemis.HeldEngine;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.MessageProducer;
 import jakarta.jms.TextMessage;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -24,19 +22,15 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Messages come off a page in its order, whatever of it was stored for good while it was read. */
 final class PageOrderTest {
-    private static final Duration STOP_MAX = Duration.ofSeconds(20);
-
     @TempDir
     Path directory;
 
     @Test
     void aMessageThatIsHeldUntilItIsCommittedDoesNotPassThoseBeforeIt() throws Exception {
-        var limits = new WritingLimits(
-                256 << 10, 1 << 20, 4, 64L << 20, TimeUnit.SECONDS.toNanos(10), TimeUnit.SECONDS.toNanos(60));
-        try (var log = new HeldLog(directory.resolve("files"), limits)) {
-            var fixture = new EngineFixture(directory);
-            var engine = fixture.engine(log.files());
-            engine.start();
+        try (var held = HeldEngine.start(directory)) {
+            var log = held.log();
+            var fixture = held.fixture();
+            var engine = held.engine();
             try (var connection = fixture.core();
                     var session = connection.createSession();
                     var producer = session.createProducer(session.createQueue(EngineFixture.PAGED))) {
@@ -57,9 +51,6 @@ final class PageOrderTest {
                 sent.get(10, TimeUnit.SECONDS);
 
                 assertThat(receive(fixture, 3)).containsExactly("in memory", "committed", "held");
-            } finally {
-                log.release();
-                engine.abandon(STOP_MAX);
             }
         }
     }

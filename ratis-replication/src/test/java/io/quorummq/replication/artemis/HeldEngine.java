@@ -11,11 +11,12 @@ import java.time.Duration;
 /** An engine that serves over a log whose commits a test can hold back. */
 public record HeldEngine(HeldLog log, LeaderFiles files, EngineFixture fixture, EmbeddedArtemis engine)
         implements AutoCloseable {
-    private static final long PATIENCE_NANOS = Duration.ofSeconds(60).toNanos();
+    private static final long ROOM_WAIT_NANOS = Duration.ofSeconds(10).toNanos();
+    private static final long REPLY_WAIT_NANOS = Duration.ofSeconds(60).toNanos();
     private static final Duration STOP_MAX = Duration.ofSeconds(20);
 
     public static HeldEngine start(Path directory) throws Exception {
-        var limits = new WritingLimits(256 << 10, 1 << 20, 4, 64L << 20, PATIENCE_NANOS, PATIENCE_NANOS);
+        var limits = new WritingLimits(256 << 10, 1 << 20, 4, 64L << 20, ROOM_WAIT_NANOS, REPLY_WAIT_NANOS);
         var log = new HeldLog(directory.resolve("files"), limits);
         var files = log.files();
         var fixture = new EngineFixture(directory);

@@ -9,7 +9,6 @@ import static org.awaitility.Awaitility.await;
 import io.quorummq.core.artemis.EmbeddedArtemis;
 import io.quorummq.replication.leadership.HeldLog;
 import io.quorummq.replication.leadership.LeaderFiles;
-import io.quorummq.replication.leadership.WritingLimits;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.Session;
@@ -49,6 +48,7 @@ final class RepeatedRequestTest {
     @TempDir
     Path directory;
 
+    private HeldEngine held;
     private HeldLog log;
     private LeaderFiles files;
     private EngineFixture fixture;
@@ -56,22 +56,16 @@ final class RepeatedRequestTest {
 
     @BeforeEach
     void open() throws Exception {
-        log = new HeldLog(
-                directory.resolve("files"),
-                new WritingLimits(
-                        256 << 10, 1 << 20, 4, 64L << 20, TimeUnit.SECONDS.toNanos(10), TimeUnit.SECONDS.toNanos(60)));
-        files = log.files();
-        fixture = new EngineFixture(directory);
-        engine = fixture.engine(files);
-        engine.start();
+        held = HeldEngine.start(directory);
+        log = held.log();
+        files = held.files();
+        fixture = held.fixture();
+        engine = held.engine();
     }
 
     @AfterEach
     void close() {
-        log.release();
-        files.fence("the test is over");
-        engine.abandon(STOP_MAX);
-        log.close();
+        held.close();
     }
 
     @ParameterizedTest

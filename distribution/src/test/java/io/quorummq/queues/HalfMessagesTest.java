@@ -17,45 +17,21 @@ import jakarta.jms.TextMessage;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.Socket;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nobody gets a half message before its sender commits it, and then once. */
 @Tag("slow")
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
-final class HalfMessagesTest {
-    private SharedNode shared;
-
-    @BeforeAll
-    void start(@TempDir Path directory) throws IOException {
-        shared = new SharedNode(directory, xml -> xml);
-    }
-
-    @AfterEach
-    void disconnect() throws Exception {
-        shared.closeClients();
-    }
-
-    @AfterAll
-    void stop() {
-        shared.close();
-    }
-
+final class HalfMessagesTest extends OnSharedNode {
     private User withQueue(String attributes) {
         var user = shared.tenant("");
         user.call("CreateQueue queueName=q transaction=1 " + attributes);

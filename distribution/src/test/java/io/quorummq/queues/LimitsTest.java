@@ -10,8 +10,6 @@ import io.quorummq.config.Port;
 import io.quorummq.queues.SharedNode.Jms;
 import io.quorummq.queues.SharedNode.User;
 import jakarta.jms.JMSException;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -23,37 +21,14 @@ import org.apache.activemq.artemis.api.core.management.ManagementHelper;
 import org.apache.activemq.artemis.api.core.management.ResourceNames;
 import org.apache.qpid.jms.JmsConnection;
 import org.apache.qpid.jms.JmsSendTimedOutException;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** What a tenant or a queue has no room for is refused, and nobody else notices. */
 @Tag("slow")
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
-final class LimitsTest {
-    private SharedNode shared;
-
-    @BeforeAll
-    void start(@TempDir Path directory) throws IOException {
-        shared = new SharedNode(directory, xml -> xml);
-    }
-
-    @AfterEach
-    void disconnect() throws Exception {
-        shared.closeClients();
-    }
-
-    @AfterAll
-    void stop() {
-        shared.close();
-    }
-
+final class LimitsTest extends OnSharedNode {
     @Test
     void countsAreBoundedOverHttp() {
         var user = shared.tenant("maxQueues=1 maxTopics=1 maxSubscriptions=1 maxDelayed=1 maxLeased=1");

@@ -12,35 +12,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Dead letters, clients and definitions of a tenant, and its end. */
 @Tag("slow")
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
-final class TenantManagementTest {
-    private SharedNode shared;
-
-    @BeforeAll
-    void start(@TempDir Path directory) throws IOException {
-        shared = new SharedNode(directory, xml -> xml);
-    }
-
-    @AfterEach
-    void disconnect() throws Exception {
-        shared.closeClients();
-    }
-
-    @AfterAll
-    void stop() {
-        shared.close();
-    }
-
+final class TenantManagementTest extends OnSharedNode {
     @Test
     void deadLettersStayWithTheirTenant() throws Exception {
         var owner = shared.tenant("");

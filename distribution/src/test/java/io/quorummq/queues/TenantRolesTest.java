@@ -8,8 +8,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorummq.config.Port;
 import io.quorummq.queues.SharedNode.Jms;
 import jakarta.jms.JMSException;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -18,35 +16,12 @@ import org.apache.activemq.artemis.api.core.ActiveMQNonExistentQueueException;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.api.core.client.ActiveMQClient;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Roles count within a tenant, and reach no other. */
 @Tag("slow")
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
-final class TenantRolesTest {
-    private SharedNode shared;
-
-    @BeforeAll
-    void start(@TempDir Path directory) throws IOException {
-        shared = new SharedNode(directory, TenantRolesTest::withRoles);
-    }
-
-    @AfterEach
-    void disconnect() throws Exception {
-        shared.closeClients();
-    }
-
-    @AfterAll
-    void stop() {
-        shared.close();
-    }
-
+final class TenantRolesTest extends OnSharedNode {
     @Test
     void aRoleForEveryAddressEndsAtItsTenant() throws Exception {
         shared.command("tenant create acme");
@@ -91,7 +66,8 @@ final class TenantRolesTest {
                 .isNotNull();
     }
 
-    private static String withRoles(String xml) {
+    @Override
+    String brokerXml(String xml) {
         var granted = Stream.of("send", "consume", "createAddress", "createNonDurableQueue", "deleteNonDurableQueue")
                 .map("<permission type='%s' roles='app'/>"::formatted)
                 .collect(Collectors.joining());

@@ -16,7 +16,6 @@ import jakarta.jms.MessageConsumer;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -34,37 +33,14 @@ import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
 import org.apache.qpid.protonj2.client.Client;
 import org.apache.qpid.protonj2.client.ConnectionOptions;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Two tenants with the same names see nothing of each other. */
 @Tag("slow")
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
-final class TenantsTest {
-    private SharedNode shared;
-
-    @BeforeAll
-    void start(@TempDir Path directory) throws IOException {
-        shared = new SharedNode(directory, xml -> xml);
-    }
-
-    @AfterEach
-    void disconnect() throws Exception {
-        shared.closeClients();
-    }
-
-    @AfterAll
-    void stop() {
-        shared.close();
-    }
-
+final class TenantsTest extends OnSharedNode {
     @Test
     void namesListsAndCountsAreApartAndOutliveTheLeader() throws Exception {
         var both = List.of(shared.tenant("maxQueues=7"), shared.tenant(""));

@@ -252,6 +252,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
     @Override
     public void close() {
         endServing();
+        new ServerRemoval(server).cutOpenWire();
         try {
             server.stop();
         } catch (Exception e) {

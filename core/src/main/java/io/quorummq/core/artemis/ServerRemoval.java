@@ -2,10 +2,12 @@
 package io.quorummq.core.artemis;
 
 import java.time.Duration;
+import java.util.function.Predicate;
+import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Takes a server away whose store can not be written any more. */
+/** Takes a server away without a word to its clients, where what it would say could not be relied on. */
 final class ServerRemoval {
     private static final Logger LOG = LoggerFactory.getLogger(ServerRemoval.class);
 
@@ -17,12 +19,24 @@ final class ServerRemoval {
 
     /** Lets nobody in and everybody out, without a word: whatever is said now could be taken for an answer. */
     void cutConnections() {
+        cut(any -> true);
+    }
+
+    /**
+     * Before an orderly stop. Artemis closes the sessions of OpenWire and goes on answering for them: it ignores the acknowledgement of
+     * what it has taken back, and confirms the commit.
+     */
+    void cutOpenWire() {
+        cut(connection -> "OPENWIRE".equals(connection.getProtocolName()));
+    }
+
+    private void cut(Predicate<RemotingConnection> chosen) {
         var remoting = server.getRemotingService();
         if (remoting == null) {
             return;
         }
         remoting.pauseAcceptors();
-        for (var connection : remoting.getConnections()) {
+        for (var connection : remoting.getConnections().stream().filter(chosen).toList()) {
             try {
                 connection.getTransportConnection().forceClose();
             } catch (RuntimeException e) {

@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
@@ -92,6 +93,9 @@ record TestTopics(TestEngine engine) {
     /** What waits to be pushed. */
     List<String> waiting(Subscription subscription) throws Exception {
         var queue = engine.engine().server().locateQueue("quorummq.push." + subscription.id());
+        // A browser does not see what the queue's executor has yet to take in; flushExecutor() returns at once if that
+        // has not begun.
+        now(CompletableFuture.supplyAsync(() -> true, queue.getExecutor()));
         var texts = new ArrayList<String>();
         try (var messages = queue.browserIterator()) {
             messages.forEachRemaining(

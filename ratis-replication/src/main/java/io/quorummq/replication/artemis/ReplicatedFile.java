@@ -33,7 +33,10 @@ import org.slf4j.LoggerFactory;
  */
 final class ReplicatedFile implements SequentialFile {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicatedFile.class);
-    private static final int COPY_BYTES = 256 << 10;
+    /** One entry, and small enough to be an ordinary object to the garbage collector of each node. */
+    private static final int PIECE_BYTES = 256 << 10;
+
+    private static final int PIECES_IN_A_TURN = 4;
 
     private final ReplicatedFiles directory;
     private String name;
@@ -172,7 +175,23 @@ final class ReplicatedFile implements SequentialFile {
 
     @Override
     public void blockingWriteDirect(ByteBuffer bytes, boolean sync, boolean releaseBuffer) throws IOException {
-        writeDirect(bytes, sync);
+        if (directory.isJournal()) {
+            writeInTurns(bytes);
+        } else {
+            writeDirect(bytes, sync);
+        }
+    }
+
+    /** A compaction writes whole files, and senders would wait for all of them: it waits for each megabyte, and they get in between. */
+    private void writeInTurns(ByteBuffer bytes) throws IOException {
+        while (bytes.hasRemaining()) {
+            for (var pieces = 0; pieces < PIECES_IN_A_TURN && bytes.hasRemaining(); pieces++) {
+                var count = Math.min(bytes.remaining(), PIECE_BYTES);
+                writeDirect(bytes.slice(bytes.position(), count), false);
+                bytes.position(bytes.position() + count);
+            }
+            directory.sync();
+        }
     }
 
     private synchronized void put(ByteBuffer bytes, LogCallback callback) throws IOException {
@@ -294,7 +313,7 @@ final class ReplicatedFile implements SequentialFile {
         source.open();
         target.open();
         target.position(target.size());
-        var bytes = ByteBuffer.allocate(COPY_BYTES);
+        var bytes = ByteBuffer.allocate(PIECE_BYTES);
         while (source.read(bytes.clear()) > 0) {
             target.writeDirect(bytes, false);
         }

@@ -70,6 +70,24 @@ final class JmsLink implements AutoCloseable {
         }
     }
 
+    /** As above, for a transaction that this failure has interrupted; what the rollback throws is added to it. */
+    void rollBackAfter(Exception failure, Session session) {
+        try {
+            rollBack(session);
+        } catch (JMSException | RuntimeException e) {
+            failure.addSuppressed(e);
+        }
+    }
+
+    /** Calls the library; whatever that throws is {@link #noted}. */
+    void noting(Calls calls) throws JMSException {
+        try {
+            calls.make();
+        } catch (JMSException | RuntimeException e) {
+            throw noted(e);
+        }
+    }
+
     /**
      * Notes a failure; gives it back, to be thrown. Artemis' client lets unchecked exceptions through while it fails over, after
      * which nobody knows what is in the transaction.
@@ -104,5 +122,10 @@ final class JmsLink implements AutoCloseable {
                 // the connection is gone, which is what was wanted
             }
         }
+    }
+
+    /** Of a JMS library. */
+    interface Calls {
+        void make() throws JMSException;
     }
 }

@@ -40,19 +40,10 @@ final class JmsReceivingClient implements ReceivingClient {
             }
             return received;
         } catch (JMSException | RuntimeException e) {
-            if (!received.isEmpty()) {
-                rollBackAfter(e);
+            if (!received.isEmpty() && session != null) {
+                link.rollBackAfter(e, session); // what came before the failure is not dealt with
             }
             throw link.noted(e);
-        }
-    }
-
-    /** What came before the failure is not dealt with. */
-    private void rollBackAfter(Exception failure) {
-        try {
-            link.rollBack(connected());
-        } catch (JMSException | RuntimeException e) {
-            failure.addSuppressed(e);
         }
     }
 
@@ -102,13 +93,8 @@ final class JmsReceivingClient implements ReceivingClient {
      * connection was lost in the transaction, Qpid JMS has forgotten what it had fetched ahead, and keeps it until the session ends.
      */
     void giveBack() throws JMSException {
-        Session undone;
-        try {
-            undone = connected();
-            link.rollBack(undone);
-        } catch (JMSException | RuntimeException e) {
-            throw link.noted(e);
-        }
+        link.noting(() -> link.rollBack(connected()));
+        var undone = connected();
         forgetSession();
         try {
             undone.close();

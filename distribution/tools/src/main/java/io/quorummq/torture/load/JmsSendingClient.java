@@ -36,11 +36,7 @@ final class JmsSendingClient implements SendingClient, SendingClient.SideBySide,
 
     @Override
     public void send(String body, Duration delay) throws JMSException {
-        try {
-            single().send(body, delay);
-        } catch (JMSException | RuntimeException e) {
-            throw link.noted(e);
-        }
+        link.noting(() -> single().send(body, delay));
     }
 
     @Override
@@ -66,35 +62,27 @@ final class JmsSendingClient implements SendingClient, SendingClient.SideBySide,
 
     @Override
     public void sendOnce(String body, String id) throws JMSException {
-        try {
+        link.noting(() -> {
             var sending = single();
             var message = outlet.message(sending.session(), body);
             message.setStringProperty(DUPLICATE_ID, id);
             sending.producer().setDeliveryDelay(0);
             sending.producer().send(message);
-        } catch (JMSException | RuntimeException e) {
-            throw link.noted(e);
-        }
+        });
     }
 
     @Override
     public void sendTogether(List<String> bodies, Duration delay, Runnable beforeCommit) throws JMSException {
-        try {
+        link.noting(() -> {
             var session = sendUncommitted(bodies, delay);
             beforeCommit.run();
             session.commit();
-        } catch (JMSException | RuntimeException e) {
-            throw link.noted(e);
-        }
+        });
     }
 
     @Override
     public void sendAndRollBack(List<String> bodies) throws JMSException {
-        try {
-            link.rollBack(sendUncommitted(bodies, Duration.ZERO));
-        } catch (JMSException | RuntimeException e) {
-            throw link.noted(e);
-        }
+        link.noting(() -> link.rollBack(sendUncommitted(bodies, Duration.ZERO)));
     }
 
     private Session sendUncommitted(List<String> bodies, Duration delay) throws JMSException {
@@ -104,18 +92,10 @@ final class JmsSendingClient implements SendingClient, SendingClient.SideBySide,
                 sending.send(body, delay);
             }
         } catch (JMSException | RuntimeException e) {
-            rollBackAfter(e, sending.session());
+            link.rollBackAfter(e, sending.session());
             throw e;
         }
         return sending.session();
-    }
-
-    private void rollBackAfter(Exception failure, Session session) {
-        try {
-            link.rollBack(session);
-        } catch (JMSException | RuntimeException e) {
-            failure.addSuppressed(e);
-        }
     }
 
     private Producing single() throws JMSException {

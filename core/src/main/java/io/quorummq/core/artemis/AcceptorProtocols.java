@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis;
 
+import io.quorummq.core.artemis.message.OpenWire;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
@@ -18,7 +19,7 @@ import org.apache.activemq.artemis.spi.core.protocol.ProtocolManagerFactory;
 @SuppressWarnings("deprecation") // "protocol" is the old key of the list, which old files have
 record AcceptorProtocols(Set<String> known) {
     /** Artemis' own files name them, and whoever has such a file may never have used them. */
-    private static final Set<String> PASSED_OVER = Set.of("HORNETQ", "OPENWIRE");
+    private static final Set<String> PASSED_OVER = Set.of("HORNETQ", OpenWire.PROTOCOL);
 
     /** The protocols of this installation. */
     @SuppressWarnings("rawtypes") // as the service is declared

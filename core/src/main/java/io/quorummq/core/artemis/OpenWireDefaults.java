@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis;
 
+import io.quorummq.core.artemis.message.OpenWire;
 import java.util.Map;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.TransportConfiguration;
@@ -47,6 +48,6 @@ final class OpenWireDefaults {
     private static boolean speaksOpenWire(TransportConfiguration acceptor) {
         var named = AcceptorProtocols.named(acceptor);
         return NettyAcceptorFactory.class.getName().equals(acceptor.getFactoryClassName())
-                && (named.isEmpty() || named.contains("OPENWIRE"));
+                && (named.isEmpty() || named.contains(OpenWire.PROTOCOL));
     }
 }

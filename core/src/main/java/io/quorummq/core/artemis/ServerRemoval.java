@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis;
 
+import io.quorummq.core.artemis.message.OpenWire;
 import java.time.Duration;
 import java.util.function.Predicate;
 import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
@@ -23,11 +24,11 @@ final class ServerRemoval {
     }
 
     /**
-     * Before an orderly stop. Artemis closes the sessions of OpenWire and goes on answering for them: it ignores the acknowledgement of
-     * what it has taken back, and confirms the commit.
+     * Before an orderly stop; nobody is let in any more, by any protocol. Artemis closes the sessions of OpenWire and goes on
+     * answering for them: it ignores the acknowledgement of what it has taken back, and confirms the commit.
      */
     void cutOpenWire() {
-        cut(connection -> "OPENWIRE".equals(connection.getProtocolName()));
+        cut(connection -> OpenWire.PROTOCOL.equals(connection.getProtocolName()));
     }
 
     private void cut(Predicate<RemotingConnection> chosen) {

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.convert;
 
+import io.quorummq.core.artemis.message.OpenWire;
 import org.apache.activemq.artemis.api.core.ICoreMessage;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.RoutingType;
@@ -10,13 +11,13 @@ import org.apache.activemq.artemis.core.server.impl.ServerConsumerImpl;
 
 /** A message as it is for consumers of ActiveMQ Classic; for any other as the form before says. */
 record ClassicForm(Form form, RequestIds ids) implements Form {
-    private static final String OPENWIRE = "OPENWIRE";
     private static final String CONSUMER = "Consumer.";
 
     @Override
     public Message of(Message stored, ServerConsumer consumer) throws Exception {
         var shown = form.of(stored, consumer);
-        if (!(consumer instanceof ServerConsumerImpl client) || !OPENWIRE.equals(client.getConnectionProtocolName())) {
+        if (!(consumer instanceof ServerConsumerImpl client)
+                || !OpenWire.PROTOCOL.equals(client.getConnectionProtocolName())) {
             return shown;
         }
         ids.showNumber(shown);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.send;
 
+import io.quorummq.core.artemis.message.OpenWire;
 import io.quorummq.core.artemis.send.DelayRules.BadDelay;
 import java.time.InstantSource;
 import java.util.List;
@@ -14,7 +15,6 @@ import org.apache.activemq.artemis.core.server.ServerSession;
  * it would deliver at once.
  */
 final class ClassicDelays {
-    private static final String OPENWIRE = "OPENWIRE";
     private static final SimpleString DELAY = SimpleString.of("AMQ_SCHEDULED_DELAY");
     /** When the message came, by this node's own time. */
     private static final SimpleString ARRIVAL = SimpleString.of("__HDR_BROKER_IN_TIME");
@@ -59,7 +59,7 @@ final class ClassicDelays {
     }
 
     static boolean isClassic(ServerSession session) {
-        return OPENWIRE.equals(session.getRemotingConnection().getProtocolName());
+        return OpenWire.PROTOCOL.equals(session.getRemotingConnection().getProtocolName());
     }
 
     /** Artemis has added the delay to this node's own time. */

@@ -29,9 +29,9 @@ final class OrderlyStopTest {
     @Test
     void aCommitOfWhatWasTakenBackIsNotConfirmed(@TempDir Path directory) throws Exception {
         var isConfirmed = new CompletableFuture<Boolean>();
-        try (var node = new TestNode(directory, OrderlyStopTest::withOpenWireAndPlugin)) {
-            var connection = ClassicClient.at("tcp://127.0.0.1:" + node.port(Port.CORE))
-                    .createConnection(TestNode.CREDENTIAL.secretId(), TestNode.CREDENTIAL.secretKey());
+        try (var node = new TestNode(directory, OrderlyStopTest::withOpenWireAndPlugin);
+                var connection = ClassicClient.at("tcp://127.0.0.1:" + node.port(Port.CORE))
+                        .createConnection(TestNode.CREDENTIAL.secretId(), TestNode.CREDENTIAL.secretKey())) {
             connection.start();
             var session = connection.createSession(true, Session.SESSION_TRANSACTED);
             var queue = session.createQueue(QUEUE);
@@ -63,7 +63,7 @@ final class OrderlyStopTest {
     }
 
     private static String withOpenWireAndPlugin(String xml) {
-        return xml.replace("protocols=CORE,AMQP;", "protocols=CORE,AMQP,OPENWIRE;")
+        return TestNode.withOpenWire(xml)
                 .replace(
                         "</broker-plugins>",
                         "<broker-plugin class-name='" + TakingBack.class.getName() + "'/></broker-plugins>");

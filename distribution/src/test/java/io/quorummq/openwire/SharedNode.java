@@ -40,8 +40,7 @@ final class SharedNode implements BeforeAllCallback {
     private static TestNode start() {
         try {
             var directory = Files.createTempDirectory(Path.of("target"), "openwire");
-            return new TestNode(
-                    directory, broker -> broker.replace("protocols=CORE,AMQP;", "protocols=CORE,AMQP,OPENWIRE;"));
+            return new TestNode(directory, TestNode::withOpenWire);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -88,6 +88,11 @@ public final class TestNode implements AutoCloseable, InstantSource {
                 URI.create("http://127.0.0.1:" + port(Port.CMQ)), caller, CmqClientSettings.DEFAULT, this, random);
     }
 
+    /** The text of a {@code broker.xml} whose acceptor speaks OpenWire, too. */
+    public static String withOpenWire(String xml) {
+        return xml.replace("protocols=CORE,AMQP;", "protocols=CORE,AMQP,OPENWIRE;");
+    }
+
     public int port(Port port) {
         return port.usual() + portOffset;
     }

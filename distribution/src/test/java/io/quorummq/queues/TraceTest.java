@@ -60,8 +60,8 @@ final class TraceTest {
     """.formatted(collector.address());
         node = new TestNode(
                 directory,
-                xml -> xml.replace("${quorummq.push.allowed.networks:}", "127.0.0.1")
-                        .replace("protocols=CORE,AMQP;", "protocols=CORE,AMQP,OPENWIRE;")
+                xml -> TestNode.withOpenWire(xml)
+                        .replace("${quorummq.push.allowed.networks:}", "127.0.0.1")
                         .replace("QueuePlugin\"/>", plugin));
         cmq = node.cmq();
     }

@@ -61,7 +61,7 @@ public interface Ground {
     /** Tells the user something about this strike, such as which node it met. */
     void note(String text);
 
-    /** The cluster was slower than promised. The run has failed, but goes on: whether anything is lost is still worth knowing. */
+    /** The cluster has missed a limit of time or of elections. The run has failed, but goes on: whether anything is lost is still worth knowing. */
     void missed(String limit);
 
     /** A time drawn by lot, both ends included. */

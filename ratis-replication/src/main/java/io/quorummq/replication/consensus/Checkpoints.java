@@ -47,7 +47,12 @@ final class Checkpoints {
                         >= settings.checkpointInterval().toNanos();
     }
 
-    /** Begins one soon, unless one is running. */
+    /** Leaves it to the next {@link #requestIfDue}: for whoever holds the lock of Ratis. */
+    void requestAtNextLook() {
+        checkpoints.want();
+    }
+
+    /** Begins one soon, unless one is running. Waits for a thread of Ratis that needs its lock. */
     void request() {
         if (!checkpoints.want()) {
             return;

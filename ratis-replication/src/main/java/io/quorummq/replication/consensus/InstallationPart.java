@@ -73,7 +73,7 @@ final class InstallationPart implements SnapshotSource, Installer.Behind {
         state.replica().ifPresent(replica -> replica.damage().report(damage));
     }
 
-    /** Fails when Ratis shall ask again. */
+    /** Fails when Ratis shall ask again; null: no files are needed. */
     CompletableFuture<@Nullable TermIndex> needed(String leaderAddress, long firstInLog) {
         if (!leaderAddress.isEmpty()) {
             askedBy = NodeAddress.of(leaderAddress);
@@ -114,7 +114,7 @@ final class InstallationPart implements SnapshotSource, Installer.Behind {
 
     @Override
     public void checkpoint() {
-        checkpoints.request();
+        checkpoints.requestAtNextLook();
     }
 
     @Override

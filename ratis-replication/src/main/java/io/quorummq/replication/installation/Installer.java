@@ -69,7 +69,7 @@ public final class Installer {
 
         long appliedIndex();
 
-        /** Begins one soon. */
+        /** Begins one soon. Must not wait for Ratis, whose lock is held. */
         void checkpoint();
 
         /** Whether checkpoints of its own must not shorten its log, which has to connect to what will be installed. */
@@ -96,14 +96,15 @@ public final class Installer {
     /**
      * Raft: this replica cannot go on from the leader's log, which begins at this entry. Called under Ratis' lock.
      *
-     * @param askAgain fails when Ratis shall ask again, and never completes otherwise; until then Ratis answers for us
+     * @param askAgain fails when Ratis shall ask again, and completes at once where no files are needed; until then Ratis answers for us
      */
     public synchronized void behind(long firstInLog, Behind part, CompletableFuture<?> askAgain) {
         if (part.appliedIndex() >= firstInLog) {
-            // a leader that knows nothing yet of this member: Ratis tells it where to go on once there is a
-            // checkpoint so late
+            // A leader that knows nothing yet of this member, or has missed its answers. Ratis tells it where to go on
+            // once there
+            // is a checkpoint so late, and begins none while it waits for an installation.
             part.checkpoint();
-            askAgainLater(askAgain);
+            askAgain.complete(null);
             return;
         }
         if (stopped) {

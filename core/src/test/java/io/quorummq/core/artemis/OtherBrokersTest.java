@@ -70,7 +70,8 @@ class OtherBrokersTest {
             exchange(near, far, farClients, "first leader");
 
             near.engine().abandon(Duration.ofSeconds(10));
-            await().until(() -> far.engine().server().getConnectionCount() == 2); // those of our clients
+            // Those of our clients. Not connections: now and then Artemis leaves the socket of a closed bridge open.
+            await().until(() -> far.engine().server().getSessions().size() == 2);
             far.sendTo("fetched", "for the next leader", Duration.ZERO);
             near.restart();
 

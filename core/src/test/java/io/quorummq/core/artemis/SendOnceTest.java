@@ -137,6 +137,7 @@ class SendOnceTest {
             }
             threads.shutdown();
 
+            await().until(() -> engine.counts("orders").active() >= 20); // Artemis counts a moment later
             assertThat(engine.counts("orders").active()).isEqualTo(20);
         }
     }

@@ -5,7 +5,6 @@ import static io.quorummq.replication.consensus.TestCluster.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.quorummq.replication.identity.Member;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -15,17 +14,12 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
-import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
-import org.apache.ratis.protocol.RaftGroupId;
-import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
-import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 import org.apache.ratis.util.CodeInjectionForTesting;
-import org.apache.ratis.util.ProtoUtils;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -58,9 +52,7 @@ final class FlushedAnswersTest {
         cluster = new TestCluster(directory, 3, TestCluster.settings());
         follower = cluster.nodes.get(0);
         follower.raft.open(RaftMember.Formation.FIRST_START);
-        channel = NettyChannelBuilder.forAddress(follower.member.host(), follower.member.port())
-                .usePlaintext()
-                .build();
+        channel = AsLeader.channelTo(follower);
     }
 
     @AfterEach
@@ -157,20 +149,11 @@ final class FlushedAnswersTest {
     }
 
     private AppendEntriesRequestProto.Builder request() {
-        var leader = cluster.nodes.get(1).member;
         return AppendEntriesRequestProto.newBuilder()
-                .setServerRequest(RaftRpcRequestProto.newBuilder()
-                        .setRequestorId(id(leader))
-                        .setReplyId(id(follower.member))
-                        .setRaftGroupId(
-                                ProtoUtils.toRaftGroupIdProtoBuilder(RaftGroupId.valueOf(follower.shard.groupId())))
-                        .setCallId(calls++))
+                .setServerRequest(
+                        AsLeader.header(cluster.nodes.get(1), follower).setCallId(calls++))
                 .setLeaderTerm(TERM)
                 .setLeaderCommit(-1);
-    }
-
-    private static ByteString id(Member member) {
-        return RaftPeerId.valueOf(member.id().toString()).toByteString();
     }
 
     private static LogEntryProto entry(long index) {

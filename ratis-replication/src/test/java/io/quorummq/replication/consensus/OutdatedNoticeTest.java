@@ -11,14 +11,9 @@ import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto.NotificationProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
-import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
-import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
-import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.protocol.TermIndex;
-import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
-import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -38,9 +33,7 @@ final class OutdatedNoticeTest {
             replicas.assertAllAreTheSame();
             var applied = follower.raft.status().appliedIndex();
             assertThat(follower.raft.status().checkpointIndex()).isLessThan(applied - 1);
-            var channel = NettyChannelBuilder.forTarget(follower.member.address())
-                    .usePlaintext()
-                    .build();
+            var channel = AsLeader.channelTo(follower);
 
             try {
                 var notice = notice(leader, follower, applied);
@@ -57,12 +50,8 @@ final class OutdatedNoticeTest {
 
     private static InstallSnapshotRequestProto notice(TestCluster.Node from, TestCluster.Node to, long firstInLog) {
         var term = from.raft.status().term();
-        var group = RaftGroupId.valueOf(to.shard.groupId()).toByteString();
         return InstallSnapshotRequestProto.newBuilder()
-                .setServerRequest(RaftRpcRequestProto.newBuilder()
-                        .setRaftGroupId(RaftGroupIdProto.newBuilder().setId(group))
-                        .setRequestorId(ByteString.copyFromUtf8(from.member.id().toString()))
-                        .setReplyId(ByteString.copyFromUtf8(to.member.id().toString())))
+                .setServerRequest(AsLeader.header(from, to))
                 .setLeaderTerm(term)
                 .setNotification(NotificationProto.newBuilder()
                         .setFirstAvailableTermIndex(

@@ -1,0 +1,27 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.replication.consensus;
+
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
+import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
+import org.apache.ratis.util.ProtoUtils;
+
+/** For a test that speaks to a follower's port in the name of its leader. */
+final class AsLeader {
+    private AsLeader() {}
+
+    static ManagedChannel channelTo(TestCluster.Node follower) {
+        return NettyChannelBuilder.forAddress(follower.member.host(), follower.member.port())
+                .usePlaintext()
+                .build();
+    }
+
+    /** What every request begins with. */
+    static RaftRpcRequestProto.Builder header(TestCluster.Node leader, TestCluster.Node follower) {
+        return RaftRpcRequestProto.newBuilder()
+                .setRequestorId(Members.peerId(leader.member.id()).toByteString())
+                .setReplyId(Members.peerId(follower.member.id()).toByteString())
+                .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(RaftGroupId.valueOf(follower.shard.groupId())));
+    }
+}

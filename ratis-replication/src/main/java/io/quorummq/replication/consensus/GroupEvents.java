@@ -27,7 +27,7 @@ interface GroupEvents {
     /**
      * The leader's log begins behind the end of this node's. Comes under Ratis' lock.
      *
-     * @return as long as it is not complete Ratis answers for us; a failed one is asked for again at once
+     * @return as long as it is not complete Ratis answers for us; a failed one is asked for again at once; null: no files are needed
      */
     CompletableFuture<@Nullable TermIndex> installationNeeded(String leaderAddress, long firstInLog);
 

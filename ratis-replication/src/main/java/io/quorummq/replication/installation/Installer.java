@@ -101,8 +101,7 @@ public final class Installer {
     public synchronized void behind(long firstInLog, Behind part, CompletableFuture<?> askAgain) {
         if (part.appliedIndex() >= firstInLog) {
             // A leader that knows nothing yet of this member, or has missed its answers. Ratis tells it where to go on
-            // once there
-            // is a checkpoint so late, and begins none while it waits for an installation.
+            // once there is a checkpoint so late, and begins none while it waits for an installation.
             part.checkpoint();
             askAgain.complete(null);
             return;

@@ -88,7 +88,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
         this.settings = settings;
         this.credentials = credentials;
         this.areAllUpgraded = areAllUpgraded;
-        this.context = new EngineContext(settings.leaseLimits(), clock, random);
+        this.context = new EngineContext(settings.leaseLimits(), settings.budget(), clock, random);
         new AcceptorSecurity(random).applyTo(configuration.artemis(), credentials.haveHashes());
         OpenWireDefaults.applyTo(configuration.artemis());
         this.security = new CredentialSecurityManager(

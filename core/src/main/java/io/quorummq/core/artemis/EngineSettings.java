@@ -5,6 +5,7 @@ import io.quorummq.core.PluginProperties;
 import io.quorummq.core.artemis.lease.LeaseLimits;
 import io.quorummq.core.artemis.send.SendLimits;
 import io.quorummq.core.artemis.trace.TraceSettings;
+import io.quorummq.core.memory.MemoryBudget;
 import io.quorummq.core.visibility.HiddenTotals;
 import java.time.Duration;
 import java.util.List;
@@ -26,6 +27,7 @@ import java.util.Map;
  * @param rewindDiskMax how much of the disk consumed messages of all queues may take that are kept for a rewind
  * @param asSent addresses, or beginnings of addresses that end with {@code *}, whose messages are stored durably only if
  *     their sender asks for it, as in Artemis
+ * @param budget the memory that the engine may use
  */
 public record EngineSettings(
         long leasedMessagesMax,
@@ -40,45 +42,39 @@ public record EngineSettings(
         long pushedBytesMax,
         long rewindDiskMax,
         List<String> asSent,
-        TraceSettings trace) {
+        TraceSettings trace,
+        MemoryBudget budget) {
     /** What holds where {@code broker.xml} says nothing. */
-    public static final EngineSettings DEFAULT = new EngineSettings(
-            100_000,
-            256L << 20,
-            1_000_000,
-            Runtime.getRuntime().maxMemory() / 4,
-            100_000_000,
-            Math.max(64L << 20, Runtime.getRuntime().maxMemory() / 8),
-            Duration.ofDays(366),
-            Duration.ofSeconds(1),
-            Duration.ofMillis(5),
-            1L << 30,
-            16L << 30,
-            List.of(),
-            TraceSettings.DEFAULT);
+    public static final EngineSettings DEFAULT = of(Map.of());
 
     /** Copies the list. */
     public EngineSettings {
         asSent = List.copyOf(asSent);
     }
 
-    /** The settings that these properties spell; refuses unknown keys and values out of range. */
+    /** The settings of an engine that may use the whole heap of this process. */
     public static EngineSettings of(Map<String, String> properties) {
+        return of(properties, MemoryBudget.ofThisProcess());
+    }
+
+    /** Reads the properties and derives the defaults from the budget; rejects unknown keys and values out of range. */
+    public static EngineSettings of(Map<String, String> properties, MemoryBudget budget) {
         var read = new PluginProperties(QueuePlugin.class, properties);
         var settings = new EngineSettings(
-                fromOne(read, "leased-messages-max", DEFAULT.leasedMessagesMax),
-                fromOne(read, "leased-bytes-max", DEFAULT.leasedBytesMax),
-                fromOne(read, "broker-leased-messages-max", DEFAULT.brokerLeasedMessagesMax),
-                fromOne(read, "broker-leased-bytes-max", DEFAULT.brokerLeasedBytesMax),
-                fromOne(read, "delayed-messages-max", DEFAULT.delayedMessagesMax),
-                fromOne(read, "delayed-bytes-max", DEFAULT.delayedBytesMax),
-                read.seconds("delay-seconds-max", DEFAULT.delayMax, 1, Long.MAX_VALUE),
-                read.seconds("age-scan-seconds", DEFAULT.ageScan, 1, Long.MAX_VALUE),
-                Duration.ofMillis(read.number("read-coalescing-millis", DEFAULT.readCoalescing.toMillis(), 0, 100)),
-                fromOne(read, "pushed-bytes-max", DEFAULT.pushedBytesMax),
-                fromOne(read, "rewind-disk-max", DEFAULT.rewindDiskMax),
+                fromOne(read, "leased-messages-max", 100_000),
+                fromOne(read, "leased-bytes-max", 256L << 20),
+                fromOne(read, "broker-leased-messages-max", 1_000_000),
+                fromOne(read, "broker-leased-bytes-max", budget.heapBytes() / 4),
+                fromOne(read, "delayed-messages-max", 100_000_000),
+                fromOne(read, "delayed-bytes-max", Math.max(64L << 20, budget.heapBytes() / 8)),
+                read.seconds("delay-seconds-max", Duration.ofDays(366), 1, Long.MAX_VALUE),
+                read.seconds("age-scan-seconds", Duration.ofSeconds(1), 1, Long.MAX_VALUE),
+                Duration.ofMillis(read.number("read-coalescing-millis", 5, 0, 100)),
+                fromOne(read, "pushed-bytes-max", 1L << 30),
+                fromOne(read, "rewind-disk-max", 16L << 30),
                 read.list("as-sent-addresses"),
-                TraceSettings.of(read));
+                TraceSettings.of(read),
+                budget);
         read.refuseUnknown();
         return settings;
     }

@@ -4,7 +4,6 @@ package io.quorummq.core.artemis;
 import static io.quorummq.core.artemis.TestEngine.now;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorummq.core.artemis.trace.TraceSettings;
 import io.quorummq.core.message.Delivery;
 import io.quorummq.core.queue.QueueAttributes;
 import java.nio.charset.StandardCharsets;
@@ -33,24 +32,10 @@ class AmqpClientTest {
 
     @BeforeAll
     void open(@TempDir Path home) throws Exception {
-        var standard = EngineSettings.DEFAULT;
         engine = TestEngine.with(
                 home,
                 "",
-                new EngineSettings(
-                        standard.leasedMessagesMax(),
-                        standard.leasedBytesMax(),
-                        standard.brokerLeasedMessagesMax(),
-                        standard.brokerLeasedBytesMax(),
-                        3,
-                        standard.delayedBytesMax(),
-                        standard.delayMax(),
-                        standard.ageScan(),
-                        standard.readCoalescing(),
-                        standard.pushedBytesMax(),
-                        standard.rewindDiskMax(),
-                        List.of("as-sent", "fleeting.*"),
-                        TraceSettings.DEFAULT));
+                EngineSettings.of(Map.of("delayed-messages-max", "3", "as-sent-addresses", "as-sent, fleeting.*")));
         client = new AmqpClient(engine);
     }
 

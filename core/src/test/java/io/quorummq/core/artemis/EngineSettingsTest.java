@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.artemis.trace.TraceSettings;
+import io.quorummq.core.memory.MemoryBudget;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -61,7 +62,8 @@ class EngineSettingsTest {
                         9,
                         10,
                         List.of("a", "b.*"),
-                        TraceSettings.DEFAULT));
+                        TraceSettings.DEFAULT,
+                        MemoryBudget.ofThisProcess()));
     }
 
     @ParameterizedTest

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -22,7 +23,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Leases are bounded, of one queue and of all of them, and none is granted beyond the bound. */
 class LeaseLimitTest {
-    private static final EngineSettings STANDARD = EngineSettings.DEFAULT;
     private static final long MANY = 1000;
     private static final int BOUND = 5;
     private static final String REFUSAL = "too many unacked";
@@ -31,20 +31,15 @@ class LeaseLimitTest {
     Path home;
 
     private static EngineSettings bounds(long queueMessages, long queueBytes, long messages, long bytes) {
-        return new EngineSettings(
-                queueMessages,
-                queueBytes,
-                messages,
-                bytes,
-                STANDARD.delayedMessagesMax(),
-                STANDARD.delayedBytesMax(),
-                STANDARD.delayMax(),
-                STANDARD.ageScan(),
-                STANDARD.readCoalescing(),
-                STANDARD.pushedBytesMax(),
-                STANDARD.rewindDiskMax(),
-                STANDARD.asSent(),
-                STANDARD.trace());
+        return EngineSettings.of(Map.of(
+                "leased-messages-max",
+                Long.toString(queueMessages),
+                "leased-bytes-max",
+                Long.toString(queueBytes),
+                "broker-leased-messages-max",
+                Long.toString(messages),
+                "broker-leased-bytes-max",
+                Long.toString(bytes)));
     }
 
     private TestEngine engine(EngineSettings bounds) {

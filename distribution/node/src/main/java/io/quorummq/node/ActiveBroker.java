@@ -7,6 +7,7 @@ import io.quorummq.core.artemis.EngineSettings;
 import io.quorummq.core.artemis.QueuePlugin;
 import io.quorummq.core.artemis.storage.Storage;
 import io.quorummq.core.credential.Credentials;
+import io.quorummq.core.memory.MemoryBudget;
 import io.quorummq.core.push.PushListener;
 import io.quorummq.core.queue.Broker;
 import java.security.SecureRandom;
@@ -28,6 +29,7 @@ final class ActiveBroker implements AutoCloseable {
     /** Not yet started. */
     ActiveBroker(
             BrokerConfiguration configuration,
+            MemoryBudget budget,
             Storage storage,
             Credentials credentials,
             InstantSource clock,
@@ -35,7 +37,7 @@ final class ActiveBroker implements AutoCloseable {
             BooleanSupplier areAllUpgraded) {
         engine = new EmbeddedArtemis(
                 configuration,
-                EngineSettings.of(configuration.pluginSettings(new QueuePlugin())),
+                EngineSettings.of(configuration.pluginSettings(new QueuePlugin()), budget),
                 storage,
                 credentials,
                 clock,

@@ -10,6 +10,7 @@ import io.quorummq.config.Home;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.artemis.BrokerConfiguration;
 import io.quorummq.core.file.DurableFile;
+import io.quorummq.core.memory.MemoryBudget;
 import io.quorummq.core.push.PushListener;
 import io.quorummq.core.thread.DaemonThreads;
 import io.quorummq.node.Housekeeping.Duty;
@@ -57,6 +58,7 @@ final class ClusterMember implements AutoCloseable {
 
     private final Home home;
     private final BrokerConfiguration configuration;
+    private final MemoryBudget budget;
     private final ClusterConfiguration cluster;
     private final ReplicationSettings settings;
     private final SecureRandom random;
@@ -84,14 +86,18 @@ final class ClusterMember implements AutoCloseable {
     private volatile String console = "";
 
     /** @throws ConfigurationException if what the home says of its cluster cannot be used */
-    ClusterMember(Home home, BrokerConfiguration configuration, InstantSource wall, SecureRandom random) {
+    ClusterMember(
+            Home home,
+            BrokerConfiguration configuration,
+            MemoryBudget budget,
+            InstantSource wall,
+            SecureRandom random) {
         this.home = home;
         this.configuration = configuration;
+        this.budget = budget;
         this.random = random;
         cluster = ClusterConfiguration.read(home.cluster());
-        settings = ReplicationSettings.of(
-                configuration.pluginSettings(new ReplicationPlugin()),
-                Runtime.getRuntime().maxMemory());
+        settings = ReplicationSettings.of(configuration.pluginSettings(new ReplicationPlugin()), budget.heapBytes());
         threads = threads();
         services = new PeerServices(cluster.clusterId(), threads);
         port = new PeerPort(services, tls());
@@ -199,6 +205,7 @@ final class ClusterMember implements AutoCloseable {
         }
         var broker = new ActiveBroker(
                 configuration.again(),
+                budget,
                 new ReplicatedStorage(files, shard.id().groupId(), home.data()),
                 credentials,
                 shard.queueClock(),

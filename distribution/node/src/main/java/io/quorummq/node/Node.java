@@ -18,6 +18,7 @@ import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.artemis.BrokerConfiguration;
 import io.quorummq.core.artemis.BrokerConfiguration.Acceptor;
 import io.quorummq.core.credential.Credential;
+import io.quorummq.core.memory.MemoryBudget;
 import io.quorummq.core.queue.Queues;
 import io.quorummq.rest.CmqBridge;
 import io.quorummq.rest.http.CmqHttpServer;
@@ -72,7 +73,8 @@ public final class Node implements AutoCloseable {
             configuration = BrokerConfiguration.read(home.brokerXml(), home.directory());
             HomeCheck.requireUsable(configuration);
             configuration.warnings().forEach(warning -> LOG.warn("{}: {}", configuration.file(), warning));
-            member = new ClusterMember(home, configuration, wall, random);
+            var budget = MemoryBudget.ofThisProcess();
+            member = new ClusterMember(home, configuration, budget, wall, random);
             shard = member.shard();
             metrics = new Metrics(shard::broker);
             member.bindTo(metrics);

@@ -4,6 +4,7 @@ package io.quorummq.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorummq.core.artemis.BrokerConfiguration;
+import io.quorummq.core.memory.MemoryBudget;
 import io.quorummq.replication.artemis.ReplicatedStorage;
 import io.quorummq.replication.leadership.LeaderFiles;
 import io.quorummq.replication.leadership.RehearsalLeadership;
@@ -55,6 +56,7 @@ final class LeaderBrokerTest {
         return new ActiveBroker(
                 BrokerConfiguration.read(Path.of("..", "..", "etc", "broker.xml"), directory)
                         .secluded(),
+                MemoryBudget.ofThisProcess(),
                 new ReplicatedStorage(files, new UUID(0, 0), directory.resolve("scratch")),
                 secretId -> Optional.empty(),
                 InstantSource.system(),

@@ -5,6 +5,7 @@ import io.quorummq.core.artemis.deadletter.QueueRules;
 import io.quorummq.core.artemis.lease.LeaseLimits;
 import io.quorummq.core.artemis.part.EnginePart;
 import io.quorummq.core.artemis.tenant.TenantEngine;
+import io.quorummq.core.memory.MemoryBudget;
 import io.quorummq.core.thread.Alarm;
 import io.quorummq.core.visibility.HiddenTotals;
 import java.time.InstantSource;
@@ -19,13 +20,20 @@ public final class EngineContext {
     private final RandomGenerator random;
     private final GateQueues queues = new GateQueues();
     private final LeaseLimits leaseLimits;
+    private final MemoryBudget budget;
     private List<EnginePart> parts = List.of();
     private volatile boolean serving;
 
-    public EngineContext(LeaseLimits leaseLimits, InstantSource clock, RandomGenerator random) {
+    public EngineContext(LeaseLimits leaseLimits, MemoryBudget budget, InstantSource clock, RandomGenerator random) {
         this.leaseLimits = leaseLimits;
+        this.budget = budget;
         this.clock = clock;
         this.random = random;
+    }
+
+    /** The memory that this engine may use. */
+    public MemoryBudget budget() {
+        return budget;
     }
 
     public long now() {

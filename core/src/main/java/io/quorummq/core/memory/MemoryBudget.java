@@ -1,0 +1,63 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.memory;
+
+/**
+ * The heap that a node, or one part of it, may use, and its division into {@linkplain Share shares}. Every limit on memory is
+ * derived from a budget that is passed in, so that several engines in one process can each be given a part of the heap.
+ *
+ * @param heapBytes the amount of heap that this budget divides
+ */
+public record MemoryBudget(long heapBytes) {
+    /** A use of memory that grows with load, and the percentage of the budget that it may take. */
+    public enum Share {
+        /** Messages that are stored in the journal and therefore stay in memory. Beyond this, addresses page. */
+        UNPAGED_MESSAGES(10),
+        /** Messages of pages that are held in memory. Beyond this, they are evicted and read again when needed. */
+        PAGE_CACHE(8),
+        /** References to paged messages that are read ahead, prefetched by consumers or not yet acknowledged. */
+        PAGE_REFERENCES(6),
+        /** Acknowledgements of paged messages, which are remembered until their whole page is consumed. */
+        PAGE_ACKNOWLEDGEMENTS(8),
+        /** Records of committed transactions whose messages are still on pages. */
+        PAGE_TRANSACTIONS(2),
+        /** Messages that wait to be written to a page. */
+        PAGE_WRITES(3),
+        /** Messages that were received from producers and are not yet routed. */
+        INCOMING_MESSAGES(4),
+        /** Transactions that clients have neither committed nor rolled back. */
+        OPEN_TRANSACTIONS(8),
+        /** Queues and addresses, without their messages. */
+        QUEUES(18),
+        /** Client connections with their sessions, producers and consumers. */
+        CONNECTIONS(14),
+        /** The ids by which duplicate messages are detected. */
+        DUPLICATE_IDS(4);
+
+        private final int percent;
+
+        Share(int percent) {
+            this.percent = percent;
+        }
+    }
+
+    public MemoryBudget {
+        if (heapBytes < 1) {
+            throw new IllegalArgumentException("heapBytes is " + heapBytes + "; allowed: a positive number");
+        }
+    }
+
+    /** The budget for the whole heap of this process. */
+    public static MemoryBudget ofThisProcess() {
+        return new MemoryBudget(Runtime.getRuntime().maxMemory());
+    }
+
+    /** The size of a share in bytes. */
+    public long bytes(Share share) {
+        return heapBytes / 100 * share.percent;
+    }
+
+    /** How many items of the given size fit into a share; at least one. */
+    public long count(Share share, long bytesEach) {
+        return Math.max(1, bytes(share) / bytesEach);
+    }
+}

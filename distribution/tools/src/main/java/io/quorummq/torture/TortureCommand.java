@@ -21,6 +21,7 @@ import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -112,6 +113,15 @@ public final class TortureCommand implements Callable<Integer> {
     private String heap = "256m";
 
     @Option(
+            names = "--optimizing-compiler",
+            description = "run the nodes with the optimizing JIT compiler, as in production: slower to start, but"
+                    + " faster for a large backlog")
+    private boolean usesOptimizingCompiler;
+
+    @Mixin
+    private BacklogOptions backlog = new BacklogOptions();
+
+    @Option(
             names = "--election-timeout",
             paramLabel = "MS",
             defaultValue = "1500",
@@ -179,6 +189,7 @@ public final class TortureCommand implements Callable<Integer> {
                 outlets,
                 messageSize,
                 heap,
+                usesOptimizingCompiler,
                 electionTimeout);
     }
 
@@ -210,7 +221,11 @@ public final class TortureCommand implements Callable<Integer> {
     }
 
     private List<Fault> known() {
-        return Faults.upTo(Duration.ofSeconds(longest)).all();
+        try {
+            return Faults.upTo(Duration.ofSeconds(longest), backlog.size()).all();
+        } catch (IllegalArgumentException e) {
+            throw new ParameterException(spec.commandLine(), e.getMessage(), e);
+        }
     }
 
     private List<Fault> named() {

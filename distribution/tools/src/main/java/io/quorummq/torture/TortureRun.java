@@ -81,9 +81,11 @@ public final class TortureRun {
                 cluster.startAll();
                 cluster.awaitStarted(WHOLE_MAX);
                 tell(cluster.awaitLeader(WHOLE_MAX).label() + " leads");
-                isSound = torture(cluster, baseline(cluster));
+                isSound = torture(cluster, baseline(cluster))
+                        && cluster.outOfMemoryErrors().isEmpty();
             } finally {
                 if (!isSound) {
+                    cluster.outOfMemoryErrors().forEach(error -> tell("FAILED: " + error));
                     var logs = settings.directory()
                             .resolveSibling(settings.directory().getFileName() + "-logs");
                     cluster.keepLogs(logs);
@@ -97,7 +99,7 @@ public final class TortureRun {
     private ClusterSettings clusterSettings() {
         return ClusterSettings.plain(Installation.ofThisProcess(), settings.directory())
                 .withNeeds(needs())
-                .withJavaOptions("-Xmx" + settings.heap() + SHORT_LIVED)
+                .withJavaOptions("-Xmx" + settings.heap() + (settings.usesOptimizingCompiler() ? "" : SHORT_LIVED))
                 .withProperties(Map.of(
                         "quorummq.raft.election.timeout.millis",
                         Integer.toString(settings.electionTimeoutMillis()),
@@ -227,6 +229,9 @@ public final class TortureRun {
             tell(fault.name());
             try {
                 strikes.add(fault.name(), ground.struckBy(fault));
+                if (!ground.cluster().outOfMemoryErrors().isEmpty()) {
+                    throw new FaultFailure("a node ran out of memory");
+                }
             } catch (FaultFailure | ClusterFailure | LoadFailure e) {
                 tell("FAILED: " + fault.name() + ": " + e.getMessage());
                 ground.cluster().nodes().stream()

@@ -20,6 +20,7 @@ import java.util.List;
  * @param outlets what is sent to
  * @param bodyLength of each message, in bytes
  * @param heap of each node, as {@code -Xmx} takes it
+ * @param usesOptimizingCompiler whether the nodes run with the optimizing JIT compiler, as in production
  * @param electionTimeoutMillis after which a silent leader is replaced
  */
 record TortureSettings(
@@ -33,6 +34,7 @@ record TortureSettings(
         Outlets outlets,
         int bodyLength,
         String heap,
+        boolean usesOptimizingCompiler,
         int electionTimeoutMillis) {
     TortureSettings {
         faults = List.copyOf(faults);

@@ -246,6 +246,19 @@ public final class LocalCluster implements AutoCloseable {
         }
     }
 
+    /** Fails if the process of any node has exited. */
+    public void requireAlive() {
+        nodes.forEach(LocalNode::requireAlive);
+    }
+
+    /** One line for each node that has ever run out of memory, even if it was restarted since. */
+    public List<String> outOfMemoryErrors() {
+        return nodes.stream()
+                .flatMap(node ->
+                        node.outOfMemoryError().map(line -> node.label() + " ran out of memory: " + line).stream())
+                .toList();
+    }
+
     /** How far each node is, in words. */
     public String stages() {
         return nodes.stream().map(node -> node.label() + " " + node.stage()).collect(Collectors.joining(", "));

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -22,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 /** One node of the cluster: an instance directory, and the process that runs it, again and again. */
 public final class LocalNode {
     private static final int ANSWER_MILLIS_MAX = 1000;
+    /** The metrics of thousands of queues take a while on a busy machine. */
+    private static final int METRICS_MILLIS_MAX = 15_000;
+
     private static final Duration STOP_MAX = Duration.ofSeconds(30);
     private static final int LINES_TOLD = 20;
     private static final int LAG_ENTRIES_MAX = 100;
@@ -119,6 +123,21 @@ public final class LocalNode {
         return running != null && running.isAlive();
     }
 
+    /** Fails if its process has exited. */
+    public void requireAlive() {
+        if (!isAlive()) {
+            throw new ClusterFailure(
+                    label() + " exited unexpectedly with code " + exitCode().orElseThrow());
+        }
+    }
+
+    /** The first line in which any of its processes reported an OutOfMemoryError. */
+    public Optional<String> outOfMemoryError() {
+        return said().lines()
+                .filter(line -> line.contains(OutOfMemoryError.class.getName()))
+                .findFirst();
+    }
+
     /** Of the process that ended last; nothing while one runs. */
     public OptionalInt exitCode() {
         var ended = process;
@@ -173,7 +192,7 @@ public final class LocalNode {
             return false;
         }
         try {
-            return ask("/health/" + page).getResponseCode() == HttpURLConnection.HTTP_OK;
+            return ask("/health/" + page, ANSWER_MILLIS_MAX).getResponseCode() == HttpURLConnection.HTTP_OK;
         } catch (IOException notYetOrDead) {
             return false;
         }
@@ -181,7 +200,7 @@ public final class LocalNode {
 
     /** The sum of all lines of its metrics that begin so. */
     public double metric(String beginning) throws IOException {
-        try (var body = ask("/metrics").getInputStream()) {
+        try (var body = ask("/metrics", METRICS_MILLIS_MAX).getInputStream()) {
             return new String(body.readAllBytes(), UTF_8)
                     .lines()
                     .filter(line -> line.startsWith(beginning))
@@ -190,11 +209,11 @@ public final class LocalNode {
         }
     }
 
-    private HttpURLConnection ask(String path) throws IOException {
+    private HttpURLConnection ask(String path, int readMillisMax) throws IOException {
         var url = URI.create("http://" + at(Port.ADMIN) + path).toURL();
         if (url.openConnection() instanceof HttpURLConnection connection) {
             connection.setConnectTimeout(ANSWER_MILLIS_MAX);
-            connection.setReadTimeout(ANSWER_MILLIS_MAX);
+            connection.setReadTimeout(readMillisMax);
             return connection;
         }
         throw new IllegalStateException(url + " is not HTTP");

@@ -17,6 +17,11 @@ public final class Faults {
 
     /** With this as the longest time for which one leaves broken what it could mend. */
     public static Faults upTo(Duration longest) {
+        return upTo(longest, BacklogSize.DEFAULT);
+    }
+
+    /** The same, with a backlog of this size for the fault {@code many-queues}. */
+    public static Faults upTo(Duration longest, BacklogSize backlog) {
         return new Faults(List.of(
                 new Quiet(longest),
                 new KillNode(Role.LEADER),
@@ -53,6 +58,7 @@ public final class Faults {
                 new Wipe(Role.FOLLOWER),
                 new SnapshotInstallation(),
                 new Backlog(longest.multipliedBy(5)),
+                new ManyQueues(backlog),
                 new Churn(longest),
                 new Operator(longest),
                 new PowerCut(PowerCut.Extent.LEADER),

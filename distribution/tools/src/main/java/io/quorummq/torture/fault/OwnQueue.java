@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.torture.fault;
 
-import io.quorummq.cmqclient.CmqClient;
 import io.quorummq.cmqclient.ReceivedMessage;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -77,7 +76,7 @@ final class OwnQueue {
         set("visibilityTimeout", "1");
         admin.await("the messages of " + name + " do not leave", cmq -> {
             receive();
-            return counted(cmq) == 0;
+            return admin.messagesIn(name) == 0;
         });
         set("visibilityTimeout", LONG_SECONDS);
         deadLetters.held.addAll(held);
@@ -97,12 +96,8 @@ final class OwnQueue {
     /** Fails unless the queue soon counts as many messages as it has to hold. */
     void requireHeld() throws Exception {
         admin.await(
-                "queue " + name + " does not hold " + held.size() + " messages", cmq -> counted(cmq) == held.size());
-    }
-
-    private long counted(CmqClient cmq) throws Exception {
-        var counts = cmq.queueAttributes(name).get();
-        return counts.activeMessages() + counts.inactiveMessages() + counts.delayedMessages();
+                "queue " + name + " does not hold " + held.size() + " messages",
+                cmq -> admin.messagesIn(name) == held.size());
     }
 
     /** Takes all out; fails unless it is what the queue has to hold. */
@@ -122,7 +117,7 @@ final class OwnQueue {
                 cmq.batchDeleteMessage(name, handles).get();
                 handles.clear();
             }
-            return counted(cmq) == 0;
+            return admin.messagesIn(name) == 0;
         });
         if (!received.equals(held)) {
             throw new FaultFailure("queue " + name + " held " + received + " and not " + held);

@@ -87,6 +87,12 @@ final class QueueAdmin implements AutoCloseable {
         return answers.get(0);
     }
 
+    /** The number of messages in a queue, in any state. */
+    long messagesIn(String queue) throws ExecutionException, InterruptedException {
+        var counts = cmq.queueAttributes(queue).get();
+        return counts.activeMessages() + counts.inactiveMessages() + counts.delayedMessages();
+    }
+
     /** What somebody has set on a queue. */
     Map<String, Object> settings(String queue) throws Exception {
         var settings = new TreeMap<>(

@@ -141,6 +141,11 @@ public enum CmqError {
                 text.formatted(parameter) + " (" + parameter + "=" + shortened(value) + ", allowed: " + allowed + ")");
     }
 
+    /** This error followed by an explanation that the broker wrote, which is not shortened. */
+    public CmqException explained(String explanation) {
+        return new CmqException(this, text + " (" + explanation + ")");
+    }
+
     /** This refusal with one name in its text, e.g. the parameter that is missing. */
     public CmqException naming(String name) {
         return new CmqException(

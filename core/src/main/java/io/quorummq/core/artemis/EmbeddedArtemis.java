@@ -16,6 +16,7 @@ import io.quorummq.core.artemis.consumer.Refusals;
 import io.quorummq.core.artemis.deadletter.PagedDeadLetters;
 import io.quorummq.core.artemis.delay.DelayEngine;
 import io.quorummq.core.artemis.half.HalfEngine;
+import io.quorummq.core.artemis.limit.LimitEngine;
 import io.quorummq.core.artemis.management.ManagementEngine;
 import io.quorummq.core.artemis.message.BodySize;
 import io.quorummq.core.artemis.part.EnginePart;
@@ -102,9 +103,11 @@ public final class EmbeddedArtemis implements AutoCloseable {
     private List<EnginePart> parts() {
         var queues = context.queues();
         var creationTimes = new CreationTimes(server);
-        var tenants = new TenantEngine(server, security.owners(), context.totals());
+        var limits = new LimitEngine(server, settings.limits(), context.clock());
+        var tenants = new TenantEngine(server, security.owners(), context.totals(), limits.queues());
         var topics = new TopicEngine(server, context, settings.sendLimits(), areAllUpgraded, tenants);
         return List.of(
+                limits,
                 tenants,
                 creationTimes,
                 new Spellings(server, queues),

@@ -16,6 +16,7 @@ import io.quorummq.core.artemis.consumer.UnreadableMessages;
 import io.quorummq.core.artemis.convert.Attempts;
 import io.quorummq.core.artemis.convert.ConvertingCallback;
 import io.quorummq.core.artemis.convert.RequestIds;
+import io.quorummq.core.artemis.limit.LimitEngine;
 import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.queue.GateQueueFactory;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
@@ -190,7 +191,8 @@ final class EngineServer extends SessionServer {
             queue.setRoutingType(RoutingType.MULTICAST);
         }
         lookup.refuseSubscriptionInPlaceOf(queue);
-        return super.createQueue(queue.setFilterString(Selectors.stored(queue.getFilterString())), ignoreIfExists);
+        queue.setFilterString(Selectors.stored(queue.getFilterString()));
+        return context.part(LimitEngine.class).queues().create(queue, () -> super.createQueue(queue, ignoreIfExists));
     }
 
     @Override

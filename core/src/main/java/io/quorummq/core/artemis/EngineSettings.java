@@ -5,6 +5,7 @@ import io.quorummq.core.PluginProperties;
 import io.quorummq.core.artemis.lease.LeaseLimits;
 import io.quorummq.core.artemis.send.SendLimits;
 import io.quorummq.core.artemis.trace.TraceSettings;
+import io.quorummq.core.limit.ResourceLimits;
 import io.quorummq.core.memory.MemoryBudget;
 import io.quorummq.core.visibility.HiddenTotals;
 import java.time.Duration;
@@ -43,6 +44,7 @@ public record EngineSettings(
         long rewindDiskMax,
         List<String> asSent,
         TraceSettings trace,
+        ResourceLimits limits,
         MemoryBudget budget) {
     /** What holds where {@code broker.xml} says nothing. */
     public static final EngineSettings DEFAULT = of(Map.of());
@@ -74,6 +76,7 @@ public record EngineSettings(
                 fromOne(read, "rewind-disk-max", 16L << 30),
                 read.list("as-sent-addresses"),
                 TraceSettings.of(read),
+                ResourceLimits.of(read, budget),
                 budget);
         read.refuseUnknown();
         return settings;

@@ -3,6 +3,7 @@ package io.quorummq.core.queue;
 
 import io.quorummq.core.CmqError;
 import io.quorummq.core.Permission;
+import io.quorummq.core.limit.LimitUsage;
 import io.quorummq.core.management.Inventory;
 import io.quorummq.core.management.Management;
 import io.quorummq.core.message.DeduplicationId;
@@ -122,6 +123,11 @@ public interface Broker {
 
     /** What is delayed and leased in all queues now, those that no CMQ caller sees included. */
     TimeFigures timeFigures();
+
+    /** The current usage of the broker's resource limits. */
+    default List<LimitUsage> limits() {
+        return List.of();
+    }
 
     /**
      * Stores all messages in one atomic step; the ids come in the order of the messages. Refuses with 4410/10240 what

@@ -63,6 +63,7 @@ class EngineSettingsTest {
                         10,
                         List.of("a", "b.*"),
                         TraceSettings.DEFAULT,
+                        EngineSettings.DEFAULT.limits(),
                         MemoryBudget.ofThisProcess()));
     }
 

@@ -7,6 +7,7 @@ import io.quorummq.core.artemis.part.InternalQueues;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.storage.Storage;
 import io.quorummq.core.credential.Credential;
+import io.quorummq.core.limit.Limit;
 import io.quorummq.core.message.Delivery;
 import io.quorummq.core.message.MessageId;
 import io.quorummq.core.message.NewMessage;
@@ -288,6 +289,14 @@ public final class TestEngine implements AutoCloseable {
         var ids = new HashSet<Long>();
         engine.server().getStorageManager().recoverLargeMessagesOnFolder(ids);
         return ids;
+    }
+
+    long used(Limit limit) {
+        return broker().limits().stream()
+                .filter(usage -> usage.limit() == limit)
+                .findAny()
+                .orElseThrow()
+                .used();
     }
 
     int port() {

@@ -32,6 +32,7 @@ public final class Metrics implements AutoCloseable {
     private final QueueMetrics ofDefault = new QueueMetrics();
     private final QueueMetrics ofAll = new QueueMetrics();
     private final TimeMeters times = new TimeMeters(registry);
+    private final LimitMeters limits = new LimitMeters(registry);
     private @Nullable JvmGcMetrics collections;
 
     /** @param active the broker whose queues are counted, while there is one */
@@ -78,6 +79,7 @@ public final class Metrics implements AutoCloseable {
             bindProcess(collections);
         }
         times.refresh(broker);
+        limits.refresh(broker);
         refreshes.forEach(Runnable::run);
         return registry.scrape();
     }

@@ -10,6 +10,7 @@ import io.quorummq.core.artemis.catalog.Spellings;
 import io.quorummq.core.artemis.commit.HeldAnswers;
 import io.quorummq.core.artemis.commit.RepeatedSends;
 import io.quorummq.core.artemis.half.HalfEngine;
+import io.quorummq.core.artemis.limit.LimitEngine;
 import io.quorummq.core.artemis.management.ManagementEngine;
 import io.quorummq.core.artemis.message.MessageMapper;
 import io.quorummq.core.artemis.part.QueueAddress;
@@ -26,6 +27,7 @@ import io.quorummq.core.artemis.topic.ArtemisTopics;
 import io.quorummq.core.artemis.topic.TopicEngine;
 import io.quorummq.core.artemis.trace.TraceEngine;
 import io.quorummq.core.credential.Credentials;
+import io.quorummq.core.limit.LimitUsage;
 import io.quorummq.core.management.Inventory;
 import io.quorummq.core.management.Management;
 import io.quorummq.core.message.DeduplicationId;
@@ -304,6 +306,11 @@ public final class ArtemisBroker implements Broker {
     @Override
     public HalfMessages halfMessages(QueueRecord queue) {
         return context.part(HalfEngine.class).of(gate(queue.name()));
+    }
+
+    @Override
+    public List<LimitUsage> limits() {
+        return context.part(LimitEngine.class).usage();
     }
 
     @Override

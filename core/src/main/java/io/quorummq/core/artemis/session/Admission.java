@@ -5,6 +5,7 @@ import io.quorummq.core.CmqException;
 import io.quorummq.core.artemis.amqp.TenantPrefixes;
 import io.quorummq.core.artemis.half.HalfEngine;
 import io.quorummq.core.artemis.half.JmsHalves;
+import io.quorummq.core.artemis.limit.LimitEngine;
 import io.quorummq.core.artemis.message.MessageMapper;
 import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.queue.GateQueue;
@@ -44,6 +45,10 @@ public final class Admission {
 
     TenantEngine tenants() {
         return context.part(TenantEngine.class);
+    }
+
+    LimitEngine limits() {
+        return context.part(LimitEngine.class);
     }
 
     JmsHalves halves() {

@@ -156,6 +156,7 @@ public final class TenantSession extends ServerSessionImpl {
         var bare = removePrefix(address.getName());
         var isClaimed = admission.tenants().claim(bare, names.tenant());
         return making(bare, () -> {
+            admission.limits().queues().requireRoomForAddress(bare, remotingConnection.getRemoteAddress());
             if (address.getRoutingTypes().contains(RoutingType.MULTICAST)) {
                 admission.tenants().requireRoomForTopic(bare);
             }
@@ -191,9 +192,9 @@ public final class TenantSession extends ServerSessionImpl {
                 || (!names.tenant().isDefault() && queue.isDurable() && Owners.isRandom(address.toString()))) {
             throw names.missing(name);
         }
-        admission
-                .tenants()
-                .requireRoom(QueueConfiguration.of(queue).setName(name).setAddress(address));
+        var bare = QueueConfiguration.of(queue).setName(name).setAddress(address);
+        admission.limits().queues().requireRoom(bare, remotingConnection.getRemoteAddress());
+        admission.tenants().requireRoom(bare);
         return queue;
     }
 

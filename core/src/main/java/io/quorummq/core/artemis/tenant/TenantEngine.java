@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.tenant;
 
 import io.quorummq.core.CmqError;
+import io.quorummq.core.artemis.limit.QueueLimit;
 import io.quorummq.core.artemis.part.EnginePart;
 import io.quorummq.core.tenant.Quota;
 import io.quorummq.core.tenant.Tenant;
@@ -27,10 +28,12 @@ public final class TenantEngine implements EnginePart, ActiveMQServerAddressPlug
     private final HiddenTotals hidden;
     private final TenantRecords records;
     private final Census census;
+    private final QueueLimit queueLimit;
     private final Map<TenantName, TenantUsage> usages = new ConcurrentHashMap<>();
     private volatile boolean isRead;
 
-    public TenantEngine(ActiveMQServer server, Owners owners, HiddenTotals hidden) {
+    public TenantEngine(ActiveMQServer server, Owners owners, HiddenTotals hidden, QueueLimit queueLimit) {
+        this.queueLimit = queueLimit;
         this.server = server;
         this.owners = owners;
         this.hidden = hidden;
@@ -121,10 +124,10 @@ public final class TenantEngine implements EnginePart, ActiveMQServerAddressPlug
         census.forget(name);
     }
 
-    /** Refuses a new queue or subscription that is one too many, or whose topic is. */
+    /** Refuses a new queue or subscription that exceeds a limit of its tenant or of the broker, or whose topic does. */
     public void requireRoom(QueueConfiguration queue) {
         var usage = at(queue.getAddress());
-        if (usage.tenant().limits().isEmpty() || server.locateQueue(queue.getName()) != null) {
+        if (server.locateQueue(queue.getName()) != null) {
             return;
         }
         var routing = Objects.requireNonNullElseGet(
@@ -137,6 +140,7 @@ public final class TenantEngine implements EnginePart, ActiveMQServerAddressPlug
             requireRoomForSubscription(queue.getAddress());
         } else {
             usage.require(Quota.QUEUES, () -> holdingsOf(usage.name()).queues() + 1);
+            queueLimit.requireRoomAt(queue.getAddress(), CmqError.TOO_MANY_QUEUES);
         }
     }
 
@@ -145,12 +149,14 @@ public final class TenantEngine implements EnginePart, ActiveMQServerAddressPlug
         if (known == null || !known.getRoutingTypes().contains(RoutingType.MULTICAST)) {
             var usage = at(address);
             usage.require(Quota.TOPICS, () -> holdingsOf(usage.name()).topics() + 1);
+            queueLimit.requireRoomForTopic(address);
         }
     }
 
     public void requireRoomForSubscription(SimpleString topic) {
         var usage = at(topic);
         usage.require(Quota.SUBSCRIPTIONS, () -> holdingsOf(usage.name()).subscriptions() + 1);
+        queueLimit.requireRoomAt(topic, CmqError.TOO_MANY_SUBSCRIPTIONS);
     }
 
     /** Artemis tells no plugin of this. */

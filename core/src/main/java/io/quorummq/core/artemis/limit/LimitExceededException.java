@@ -1,0 +1,19 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.limit;
+
+import org.apache.activemq.artemis.protocol.amqp.exceptions.ActiveMQAMQPResourceLimitExceededException;
+
+/** Tells a client that it exceeded a limit. The superclass makes Artemis report it to AMQP clients as a resource error. */
+public final class LimitExceededException extends ActiveMQAMQPResourceLimitExceededException {
+    private static final long serialVersionUID = 1L;
+
+    LimitExceededException(String message) {
+        super(message);
+    }
+
+    /** Artemis logs the exception; a stack trace would tell the operator nothing. */
+    @Override
+    public synchronized Throwable fillInStackTrace() {
+        return this;
+    }
+}

@@ -1,0 +1,179 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.limit;
+
+import io.quorummq.core.CmqError;
+import io.quorummq.core.artemis.part.InternalQueues;
+import io.quorummq.core.limit.Limit;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import org.apache.activemq.artemis.api.core.ActiveMQException;
+import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.api.core.QueueConfiguration;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.postoffice.Binding;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.impl.AddressInfo;
+import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerAddressPlugin;
+import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerBindingPlugin;
+import org.apache.activemq.artemis.core.transaction.Transaction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Enforces {@code queues-max}. Every queue and subscription counts as one, and so does an address that has neither. Queues that
+ * are stored, declared in {@code broker.xml} or needed by the broker itself are never rejected.
+ */
+public final class QueueLimit implements ActiveMQServerAddressPlugin, ActiveMQServerBindingPlugin {
+    private final ActiveMQServer server;
+    private final long max;
+    private final Rejections rejections;
+
+    /** The number of bindings of each address. */
+    private final Map<SimpleString, Integer> bindings = new HashMap<>();
+
+    private long used;
+
+    /** Whether a queue is being created that was admitted with its address. Guarded by the post office's monitor. */
+    private boolean isCreatingQueue;
+
+    QueueLimit(ActiveMQServer server, long max, Rejections rejections) {
+        this.server = server;
+        this.max = max;
+        this.rejections = rejections;
+    }
+
+    /** Creates a queue if there is room for it. Every queue that is not loaded from the journal is created through this method. */
+    public <T> T create(QueueConfiguration queue, Callable<T> creation) throws Exception {
+        var postOffice = server.getPostOffice();
+        if (postOffice == null) {
+            return creation.call(); // the engine has stopped
+        }
+        synchronized (postOffice) {
+            if (!isCreatingQueue && !isExempt(queue)) {
+                requireRoom(queue, "a new queue");
+            }
+            var wasCreating = isCreatingQueue;
+            isCreatingQueue = true;
+            try {
+                return creation.call();
+            } finally {
+                isCreatingQueue = wasCreating;
+            }
+        }
+    }
+
+    /** A message that is dead-lettered or delayed must find its queue, or it would be lost. */
+    private boolean isExempt(QueueConfiguration queue) {
+        var address = queue.getAddress();
+        if (!server.isStarted()
+                || queue.getName() == null
+                || queue.isInternal()
+                || InternalQueues.of(queue.getName()).isPresent()) {
+            return true;
+        }
+        var settings = server.getAddressSettingsRepository().getMatch(address.toString());
+        var filter = queue.getFilterString();
+        return address.equals(settings.getDeadLetterAddress())
+                || address.equals(settings.getExpiryAddress())
+                || (queue.isAutoCreated() && filter != null && filter.startsWith(Message.HDR_ORIGINAL_ADDRESS));
+    }
+
+    /** Called with the post office's monitor held. */
+    @Override
+    public void beforeAddAddress(AddressInfo address, boolean reload) throws ActiveMQException {
+        if (!reload && !isCreatingQueue && server.isStarted() && !address.isInternal()) {
+            requireRoomForAddress(address.getName(), "a new address");
+        }
+    }
+
+    /** Rejects a queue that does not exist and does not fit. For queues of clients, which cannot claim an exemption. */
+    public void requireRoom(QueueConfiguration queue, String client) throws ActiveMQException {
+        if (queue.getName() != null && server.getPostOffice().getBinding(queue.getName()) == null) {
+            admit(isUnbound(queue.getAddress()) ? 0 : 1, client);
+        }
+    }
+
+    /** Rejects an address that does not exist and does not fit. */
+    public void requireRoomForAddress(SimpleString address, String client) throws ActiveMQException {
+        if (server.getAddressInfo(address) == null) {
+            admit(1, client);
+        }
+    }
+
+    /** Rejects, with the given error of the CMQ API, one more queue or subscription on this address if it does not fit. */
+    public void requireRoomAt(SimpleString address, CmqError error) {
+        try {
+            admit(isUnbound(address) ? 0 : 1, "a request of the CMQ API");
+        } catch (ActiveMQException rejected) {
+            throw error.explained(String.valueOf(rejected.getMessage()));
+        }
+    }
+
+    /** Rejects, with the error of the CMQ API, a topic whose address does not exist and does not fit. */
+    public void requireRoomForTopic(SimpleString address) {
+        if (server.getAddressInfo(address) == null) {
+            requireRoomAt(address, CmqError.TOO_MANY_TOPICS);
+        }
+    }
+
+    /**
+     * Decides on every new queue, subscription and address of a client.
+     *
+     * @param added by how much the count would grow: zero for the first queue of an existing address
+     */
+    private void admit(int added, String client) throws ActiveMQException {
+        if (added > 0 && used() + added > max) {
+            throw rejections.reject(Limit.QUEUES, client);
+        }
+    }
+
+    private synchronized boolean isUnbound(SimpleString address) {
+        return Integer.valueOf(0).equals(bindings.get(address));
+    }
+
+    synchronized long used() {
+        return used;
+    }
+
+    @Override
+    public void afterAddAddress(AddressInfo address, boolean reload) {
+        count(address.getName(), 0);
+    }
+
+    @Override
+    public void afterAddBinding(Binding binding) {
+        count(binding.getAddress(), 1);
+    }
+
+    @Override
+    public void afterRemoveBinding(Binding binding, @Nullable Transaction tx, boolean deleteData) {
+        count(binding.getAddress(), -1);
+        if (server.getAddressInfo(binding.getAddress()) == null && isUnbound(binding.getAddress())) {
+            forget(binding.getAddress()); // a divert needs no address
+        }
+    }
+
+    @Override
+    public void afterRemoveAddress(SimpleString address, @Nullable AddressInfo removed) {
+        if (isUnbound(address)) {
+            forget(address);
+        }
+    }
+
+    /** Delay buckets are left out: their number is fixed, and users do not see them. */
+    private synchronized void count(SimpleString address, int change) {
+        if (InternalQueues.DELAY.include(address)) {
+            return;
+        }
+        var before = bindings.get(address);
+        var after = Math.max(0, (before == null ? 0 : before) + change);
+        bindings.put(address, after);
+        used += Math.max(1, after) - (before == null ? 0 : Math.max(1, before));
+    }
+
+    private synchronized void forget(SimpleString address) {
+        if (bindings.remove(address) != null) {
+            used--;
+        }
+    }
+}

@@ -53,6 +53,20 @@ groups:
         annotations:
           summary: 'The disk of {{ $labels.instance }} is below min-disk-free'
           description: 'It refuses senders while it leads. Make room; it recovers by itself.'
+      - alert: QuorumMQMemoryAlarm
+        expr: max_over_time(quorummq_memory_alarm[1m]) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: 'The memory alarm of {{ $labels.instance }} is raised'
+          description: 'It throttles or rejects producers while it is the leader. Consume or purge messages, close unused connections, or increase the heap.'
+      - alert: QuorumMQMemoryHigh
+        expr: quorummq_memory_live_bytes / quorummq_memory_budget_bytes > 0.75
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its heap after garbage collection'
+          description: 'Increase the heap before the memory alarm is raised.'
       - alert: QuorumMQDiskSlow
         expr: quorummq_raft_fsync_seconds_p99 > 0.25
         for: 10m

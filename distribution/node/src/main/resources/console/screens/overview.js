@@ -59,10 +59,12 @@ function nodeCard(node) {
     Address: node.address,
     Behind: node.lagEntries < 0 ? NONE : lag,
     Disk: node.diskTotalBytes ? `${bytes(node.diskFreeBytes)} free of ${bytes(node.diskTotalBytes)}` : NONE,
+    Heap: node.heapMaxBytes ? `${bytes(node.heapLiveBytes)} used of ${bytes(node.heapMaxBytes)}` : NONE,
   };
   const role = badge(node.role === "unknown" ? "away" : node.role, TONES[node.role]);
+  const alarm = ["throttling", "rejecting"].includes(node.memoryAlarm) ? badge("memory alarm", "bad") : "";
   return html`
-    <${Card} title=${html`${node.id} ${role}`}>
+    <${Card} title=${html`${node.id} ${role} ${alarm}`}>
       <${Facts} of=${facts} />
       <progress aria-label="Disk in use" value=${diskUsed(node) || 0}></progress>
     <//>`;

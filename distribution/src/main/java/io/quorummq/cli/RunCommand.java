@@ -112,7 +112,7 @@ public final class RunCommand implements Runnable {
                 .forEach(System::setProperty);
         Logging.of(directory);
         firstCredential = maker.addFirstCredential(directory).orElse(null);
-        var made = new Node(directory, clock, random);
+        var made = Node.standalone(directory, clock, random);
         node = made;
         made.start();
         return made;

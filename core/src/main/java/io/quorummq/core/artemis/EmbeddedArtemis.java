@@ -15,6 +15,7 @@ import io.quorummq.core.artemis.consumer.BrowserRules;
 import io.quorummq.core.artemis.consumer.Refusals;
 import io.quorummq.core.artemis.deadletter.PagedDeadLetters;
 import io.quorummq.core.artemis.delay.DelayEngine;
+import io.quorummq.core.artemis.flow.IncomingFlow;
 import io.quorummq.core.artemis.half.HalfEngine;
 import io.quorummq.core.artemis.limit.LimitEngine;
 import io.quorummq.core.artemis.management.ManagementEngine;
@@ -33,12 +34,15 @@ import io.quorummq.core.artemis.security.SessionlessQueues;
 import io.quorummq.core.artemis.selector.CoreSelectors;
 import io.quorummq.core.artemis.send.CommittedSends;
 import io.quorummq.core.artemis.send.FederatedMessages;
+import io.quorummq.core.artemis.send.MemoryAlarmRule;
+import io.quorummq.core.artemis.send.SendLimits;
 import io.quorummq.core.artemis.send.SenderRules;
 import io.quorummq.core.artemis.storage.Storage;
 import io.quorummq.core.artemis.tenant.TenantEngine;
 import io.quorummq.core.artemis.topic.TopicEngine;
 import io.quorummq.core.artemis.trace.TraceEngine;
 import io.quorummq.core.credential.Credentials;
+import io.quorummq.core.memory.MemoryAlarm;
 import io.quorummq.core.push.PushListener;
 import io.quorummq.core.queue.Broker;
 import java.net.BindException;
@@ -63,6 +67,9 @@ public final class EmbeddedArtemis implements AutoCloseable {
 
     private final BrokerConfiguration configuration;
     private final EngineSettings settings;
+    private final MemoryAlarm alarm;
+    private final SendLimits sendLimits;
+    private final IncomingFlow incomingFlow;
     private final EngineContext context;
     private final Credentials credentials;
     private final CredentialSecurityManager security;
@@ -80,6 +87,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
     public EmbeddedArtemis(
             BrokerConfiguration configuration,
             EngineSettings settings,
+            MemoryAlarm alarm,
             Storage storage,
             Credentials credentials,
             InstantSource clock,
@@ -87,6 +95,9 @@ public final class EmbeddedArtemis implements AutoCloseable {
             BooleanSupplier areAllUpgraded) {
         this.configuration = configuration;
         this.settings = settings;
+        this.alarm = alarm;
+        this.sendLimits = settings.sendLimits(new MemoryAlarmRule(alarm, System::nanoTime));
+        this.incomingFlow = new IncomingFlow(settings.budget(), alarm, System::nanoTime);
         this.credentials = credentials;
         this.areAllUpgraded = areAllUpgraded;
         this.context = new EngineContext(settings.leaseLimits(), settings.budget(), clock, random);
@@ -103,9 +114,9 @@ public final class EmbeddedArtemis implements AutoCloseable {
     private List<EnginePart> parts() {
         var queues = context.queues();
         var creationTimes = new CreationTimes(server);
-        var limits = new LimitEngine(server, settings.limits(), context.clock());
+        var limits = new LimitEngine(server, settings.limits(), alarm, context.clock());
         var tenants = new TenantEngine(server, security.owners(), context.totals(), limits.queues());
-        var topics = new TopicEngine(server, context, settings.sendLimits(), areAllUpgraded, tenants);
+        var topics = new TopicEngine(server, context, sendLimits, areAllUpgraded, tenants);
         return List.of(
                 limits,
                 tenants,
@@ -119,20 +130,16 @@ public final class EmbeddedArtemis implements AutoCloseable {
                 topics,
                 new PushQueues(server, context, settings.pushedBytesMax(), settings.ageScan()),
                 new PagedDeadLetters(server),
-                new HalfEngine(server, context, settings.sendLimits(), server.answers()),
+                new HalfEngine(server, context, sendLimits, server.answers()),
                 new ManagementEngine(
-                        server,
-                        context,
-                        new CallerPermissions(server, security),
-                        settings.sendLimits(),
-                        System::nanoTime),
+                        server, context, new CallerPermissions(server, security), sendLimits, System::nanoTime),
                 new AgeScan(server, queues, settings.ageScan()));
     }
 
     /** What binds clients, whatever parts there are; a message passes these before the parts decide where it goes. */
     private List<ActiveMQServerBasePlugin> rules() {
         return List.of(
-                new SenderRules(server, context.queues(), settings.sendLimits(), context.totals(), context.clock()),
+                new SenderRules(server, context.queues(), sendLimits, context.totals(), context.clock()),
                 server.repeatedSends(),
                 server.branches(),
                 server.owners(),
@@ -147,6 +154,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
                 new SharedAddresses(),
                 new CommittedSends(),
                 new FederatedMessages(server),
+                incomingFlow,
                 new AmqpConnections(Refusals::refuse, settings.readCoalescing(), server.admission()::ratesOf));
     }
 
@@ -162,6 +170,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
         server.registerActivationFailureListener(failure::set);
         server.getServiceRegistry().addIncomingInterceptor(server.returning());
         server.getServiceRegistry().addIncomingInterceptor(new SessionlessQueues());
+        server.getServiceRegistry().addIncomingInterceptor(incomingFlow);
         server.openWireClients().interceptor().ifPresent(server.getServiceRegistry()::addIncomingInterceptor);
         server.registerBrokerPlugins(rules());
         context.parts().forEach(part -> server.registerBrokerPlugins(part.plugins()));
@@ -186,7 +195,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
                 server,
                 context,
                 security,
-                settings.sendLimits(),
+                sendLimits,
                 server.repeatedSends(),
                 server.answers(),
                 credentials,

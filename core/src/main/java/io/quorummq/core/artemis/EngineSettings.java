@@ -3,9 +3,11 @@ package io.quorummq.core.artemis;
 
 import io.quorummq.core.PluginProperties;
 import io.quorummq.core.artemis.lease.LeaseLimits;
+import io.quorummq.core.artemis.send.MemoryAlarmRule;
 import io.quorummq.core.artemis.send.SendLimits;
 import io.quorummq.core.artemis.trace.TraceSettings;
 import io.quorummq.core.limit.ResourceLimits;
+import io.quorummq.core.memory.MemoryAlarmSettings;
 import io.quorummq.core.memory.MemoryBudget;
 import io.quorummq.core.visibility.HiddenTotals;
 import java.time.Duration;
@@ -44,6 +46,7 @@ public record EngineSettings(
         long rewindDiskMax,
         List<String> asSent,
         TraceSettings trace,
+        MemoryAlarmSettings alarm,
         ResourceLimits limits,
         MemoryBudget budget) {
     /** What holds where {@code broker.xml} says nothing. */
@@ -76,6 +79,7 @@ public record EngineSettings(
                 fromOne(read, "rewind-disk-max", 16L << 30),
                 read.list("as-sent-addresses"),
                 TraceSettings.of(read),
+                MemoryAlarmSettings.of(read),
                 ResourceLimits.of(read, budget),
                 budget);
         read.refuseUnknown();
@@ -96,7 +100,7 @@ public record EngineSettings(
     }
 
     /** What senders may do. */
-    SendLimits sendLimits() {
-        return new SendLimits(delayedMessagesMax, delayedBytesMax, delayMax, asSent);
+    SendLimits sendLimits(MemoryAlarmRule alarmRule) {
+        return new SendLimits(delayedMessagesMax, delayedBytesMax, delayMax, asSent, alarmRule);
     }
 }

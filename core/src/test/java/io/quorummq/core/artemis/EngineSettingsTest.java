@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.artemis.trace.TraceSettings;
+import io.quorummq.core.memory.MemoryAlarmSettings;
 import io.quorummq.core.memory.MemoryBudget;
 import java.net.URI;
 import java.time.Duration;
@@ -32,6 +33,7 @@ class EngineSettingsTest {
                 .isEqualTo(Math.max(64L << 20, Runtime.getRuntime().maxMemory() / 8));
         assertThat(settings.delayMax()).isEqualTo(Duration.ofDays(366));
         assertThat(settings.pushedBytesMax()).isEqualTo(1L << 30);
+        assertThat(settings.alarm()).isEqualTo(new MemoryAlarmSettings(85, 80, Duration.ofSeconds(5)));
     }
 
     @Test
@@ -48,6 +50,9 @@ class EngineSettingsTest {
                         Map.entry("read-coalescing-millis", "0"),
                         Map.entry("pushed-bytes-max", "9"),
                         Map.entry("rewind-disk-max", "10"),
+                        Map.entry("memory-alarm-percent", "70"),
+                        Map.entry("memory-alarm-clear-percent", "60"),
+                        Map.entry("memory-alarm-throttle-seconds", "11"),
                         Map.entry("as-sent-addresses", "a, b.*"))))
                 .isEqualTo(new EngineSettings(
                         1,
@@ -63,6 +68,7 @@ class EngineSettingsTest {
                         10,
                         List.of("a", "b.*"),
                         TraceSettings.DEFAULT,
+                        new MemoryAlarmSettings(70, 60, Duration.ofSeconds(11)),
                         EngineSettings.DEFAULT.limits(),
                         MemoryBudget.ofThisProcess()));
     }
@@ -71,6 +77,8 @@ class EngineSettingsTest {
     @CsvSource({
         "leased-messages-max, 0",
         "leased-bytes-max, -1",
+        "memory-alarm-percent, 100",
+        "memory-alarm-clear-percent, 86",
         "broker-leased-messages-max, 0",
         "broker-leased-messages-max, many",
         "broker-leased-bytes-max, 1M",

@@ -8,6 +8,7 @@ import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.storage.Storage;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.limit.Limit;
+import io.quorummq.core.memory.MemoryAlarm;
 import io.quorummq.core.message.Delivery;
 import io.quorummq.core.message.MessageId;
 import io.quorummq.core.message.NewMessage;
@@ -58,6 +59,7 @@ public final class TestEngine implements AutoCloseable {
     private final int port = FreePort.next();
     private final String settings;
     private final EngineSettings engineSettings;
+    private final MemoryAlarm alarm;
     private final InstantSource clock;
     private UnaryOperator<String> edit;
     private boolean knowTopics = true;
@@ -74,6 +76,7 @@ public final class TestEngine implements AutoCloseable {
         this.edit = edit;
         this.settings = settings;
         this.engineSettings = engineSettings;
+        this.alarm = new MemoryAlarm(engineSettings.alarm(), engineSettings.budget(), System::nanoTime);
         this.clock = clock;
         this.storage = storage();
         this.engine = start();
@@ -135,6 +138,7 @@ public final class TestEngine implements AutoCloseable {
             var started = new EmbeddedArtemis(
                     BrokerConfiguration.read(file, home),
                     engineSettings,
+                    alarm,
                     storage,
                     id -> Optional.of(CREDENTIAL)
                             .filter(known -> known.secretId().equals(id)),
@@ -181,6 +185,11 @@ public final class TestEngine implements AutoCloseable {
 
     Broker broker() {
         return engine.broker();
+    }
+
+    /** Only the test reports measurements to this alarm. */
+    MemoryAlarm alarm() {
+        return alarm;
     }
 
     EmbeddedArtemis engine() {

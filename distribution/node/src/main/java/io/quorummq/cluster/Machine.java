@@ -8,12 +8,20 @@ import org.jspecify.annotations.Nullable;
  * What a node tells of the place where it runs.
  *
  * @param console the URL of its web console; empty when that is closed
+ * @param memory null if the node runs a version that does not report it
  */
-public record Machine(long diskFreeBytes, long diskTotalBytes, String console) {
+public record Machine(
+        long diskFreeBytes,
+        long diskTotalBytes,
+        String console,
+        @Nullable MemoryStatus memory) {
     void addTo(Map<String, Object> members) {
         members.put("diskFreeBytes", diskFreeBytes);
         members.put("diskTotalBytes", diskTotalBytes);
         members.put("console", console);
+        if (memory != null) {
+            memory.addTo(members);
+        }
     }
 
     /** Null for a node that does not answer, or is of the first release. */
@@ -21,6 +29,7 @@ public record Machine(long diskFreeBytes, long diskTotalBytes, String console) {
         var console = json.textOrNull("console");
         return console == null
                 ? null
-                : new Machine(json.number("diskFreeBytes"), json.number("diskTotalBytes"), console);
+                : new Machine(
+                        json.number("diskFreeBytes"), json.number("diskTotalBytes"), console, MemoryStatus.of(json));
     }
 }

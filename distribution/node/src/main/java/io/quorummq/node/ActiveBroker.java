@@ -7,6 +7,7 @@ import io.quorummq.core.artemis.EngineSettings;
 import io.quorummq.core.artemis.QueuePlugin;
 import io.quorummq.core.artemis.storage.Storage;
 import io.quorummq.core.credential.Credentials;
+import io.quorummq.core.memory.MemoryAlarm;
 import io.quorummq.core.memory.MemoryBudget;
 import io.quorummq.core.push.PushListener;
 import io.quorummq.core.queue.Broker;
@@ -30,6 +31,7 @@ final class ActiveBroker implements AutoCloseable {
     ActiveBroker(
             BrokerConfiguration configuration,
             MemoryBudget budget,
+            MemoryAlarm alarm,
             Storage storage,
             Credentials credentials,
             InstantSource clock,
@@ -38,6 +40,7 @@ final class ActiveBroker implements AutoCloseable {
         engine = new EmbeddedArtemis(
                 configuration,
                 EngineSettings.of(configuration.pluginSettings(new QueuePlugin()), budget),
+                alarm,
                 storage,
                 credentials,
                 clock,

@@ -4,12 +4,14 @@ package io.quorummq.node;
 import io.quorummq.admin.Metrics;
 import io.quorummq.cluster.ClusterRequest;
 import io.quorummq.cluster.Machine;
+import io.quorummq.cluster.MemoryStatus;
 import io.quorummq.config.ArtemisUsers;
 import io.quorummq.config.BrokerBehaviour;
 import io.quorummq.config.Home;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.artemis.BrokerConfiguration;
 import io.quorummq.core.file.DurableFile;
+import io.quorummq.core.memory.MemoryAlarm;
 import io.quorummq.core.memory.MemoryBudget;
 import io.quorummq.core.push.PushListener;
 import io.quorummq.core.thread.DaemonThreads;
@@ -59,6 +61,7 @@ final class ClusterMember implements AutoCloseable {
     private final Home home;
     private final BrokerConfiguration configuration;
     private final MemoryBudget budget;
+    private final MemoryAlarm alarm;
     private final ClusterConfiguration cluster;
     private final ReplicationSettings settings;
     private final SecureRandom random;
@@ -90,11 +93,13 @@ final class ClusterMember implements AutoCloseable {
             Home home,
             BrokerConfiguration configuration,
             MemoryBudget budget,
+            MemoryAlarm alarm,
             InstantSource wall,
             SecureRandom random) {
         this.home = home;
         this.configuration = configuration;
         this.budget = budget;
+        this.alarm = alarm;
         this.random = random;
         cluster = ClusterConfiguration.read(home.cluster());
         settings = ReplicationSettings.of(configuration.pluginSettings(new ReplicationPlugin()), budget.heapBytes());
@@ -206,6 +211,7 @@ final class ClusterMember implements AutoCloseable {
         var broker = new ActiveBroker(
                 configuration.again(),
                 budget,
+                alarm,
                 new ReplicatedStorage(files, shard.id().groupId(), home.data()),
                 credentials,
                 shard.queueClock(),
@@ -249,7 +255,7 @@ final class ClusterMember implements AutoCloseable {
 
     private Machine machine() {
         var data = home.data().toFile();
-        return new Machine(data.getUsableSpace(), data.getTotalSpace(), console);
+        return new Machine(data.getUsableSpace(), data.getTotalSpace(), console, MemoryStatus.of(alarm));
     }
 
     /** What has to be looked at now and then. */
@@ -287,7 +293,11 @@ final class ClusterMember implements AutoCloseable {
 
     /** What may go wrong with it, in words. */
     private List<String> warnings() {
-        return Stream.of(duties.difference(), clockWatch.trouble(), certificateWatch.trouble())
+        return Stream.of(
+                        alarm.warning().map(warning -> cluster.self() + ": " + warning),
+                        duties.difference(),
+                        clockWatch.trouble(),
+                        certificateWatch.trouble())
                 .flatMap(Optional::stream)
                 .toList();
     }

@@ -17,7 +17,11 @@ import io.quorummq.config.Port;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.artemis.BrokerConfiguration;
 import io.quorummq.core.artemis.BrokerConfiguration.Acceptor;
+import io.quorummq.core.artemis.EngineSettings;
+import io.quorummq.core.artemis.QueuePlugin;
 import io.quorummq.core.credential.Credential;
+import io.quorummq.core.memory.MemoryAlarm;
+import io.quorummq.core.memory.MemoryAlarmSettings;
 import io.quorummq.core.memory.MemoryBudget;
 import io.quorummq.core.queue.Queues;
 import io.quorummq.rest.CmqBridge;
@@ -50,6 +54,7 @@ public final class Node implements AutoCloseable {
     private final Home home;
     private final HomeLock lock;
     private final BrokerConfiguration configuration;
+    private final MemoryWatch memoryWatch;
     private final ClusterMember member;
     private final Shard shard;
     private final Metrics metrics;
@@ -61,12 +66,22 @@ public final class Node implements AutoCloseable {
     private volatile boolean isServing;
 
     /**
-     * A node that is not yet running, on a home that is complete.
+     * A node that is not yet running, on a home that is complete. It shares its process with other code, such as a test. The heap usage of that process
+     * says little about the node, so the memory alarm is disabled unless {@code broker.xml} sets its threshold.
      *
      * @param wall this machine's clock; queues go by the cluster's, which follows it slowly
      * @throws ConfigurationException if another process runs this home, or its configuration cannot be used
      */
     public Node(Home home, InstantSource wall, SecureRandom random) {
+        this(home, wall, random, true);
+    }
+
+    /** The same for a node that has its process to itself. */
+    public static Node standalone(Home home, InstantSource wall, SecureRandom random) {
+        return new Node(home, wall, random, false);
+    }
+
+    private Node(Home home, InstantSource wall, SecureRandom random, boolean isEmbedded) {
         this.home = home;
         lock = HomeLock.of(home);
         try {
@@ -74,10 +89,13 @@ public final class Node implements AutoCloseable {
             HomeCheck.requireUsable(configuration);
             configuration.warnings().forEach(warning -> LOG.warn("{}: {}", configuration.file(), warning));
             var budget = MemoryBudget.ofThisProcess();
-            member = new ClusterMember(home, configuration, budget, wall, random);
+            var alarm = memoryAlarm(configuration, budget, isEmbedded);
+            memoryWatch = new MemoryWatch(alarm, System::nanoTime);
+            member = new ClusterMember(home, configuration, budget, alarm, wall, random);
             shard = member.shard();
             metrics = new Metrics(shard::broker);
             member.bindTo(metrics);
+            memoryWatch.bindTo(metrics.registry());
             var rest = RestSettings.of(configuration.pluginSettings(new CmqBridge()));
             var requests = new Requests(
                     rest.requests(),
@@ -116,6 +134,13 @@ public final class Node implements AutoCloseable {
         }
     }
 
+    private static MemoryAlarm memoryAlarm(BrokerConfiguration configuration, MemoryBudget budget, boolean isEmbedded) {
+        var properties = configuration.pluginSettings(new QueuePlugin());
+        return isEmbedded && !properties.containsKey(MemoryAlarmSettings.RAISE_KEY)
+                ? MemoryAlarm.disabled(budget)
+                : new MemoryAlarm(EngineSettings.of(properties, budget).alarm(), budget, System::nanoTime);
+    }
+
     /**
      * Returns when every port of this node is open. JMS and AMQP are served by the node that leads; whether one does is said by
      * {@link #isReady}.
@@ -126,6 +151,7 @@ public final class Node implements AutoCloseable {
     public void start() {
         try {
             Acceptors.requireFree(configuration);
+            memoryWatch.start();
             startAdmin();
             announce(home.peerEndpoint(), member.address());
             member.open();
@@ -202,6 +228,7 @@ public final class Node implements AutoCloseable {
         closing("announcement", () -> Files.deleteIfExists(home.cmqEndpoint()));
         closing("announcement to commands", () -> Files.deleteIfExists(home.peerEndpoint()));
         closing("housekeeping", housekeeping);
+        closing("memory watch", memoryWatch);
         closing("CMQ HTTP server", cmq);
         closing("part in the cluster", member);
         closing("pushes", pusher);

@@ -3,6 +3,7 @@ package io.quorummq.node;
 
 import io.quorummq.core.artemis.BrokerConfiguration;
 import io.quorummq.core.credential.Credential;
+import io.quorummq.core.memory.MemoryAlarm;
 import io.quorummq.core.memory.MemoryBudget;
 import io.quorummq.core.message.QueueName;
 import io.quorummq.replication.artemis.ReplicatedStorage;
@@ -128,6 +129,7 @@ final class Rehearsal {
         try (var broker = new ActiveBroker(
                 configuration.again().secluded(),
                 MemoryBudget.ofThisProcess(),
+                MemoryAlarm.disabled(MemoryBudget.ofThisProcess()),
                 new ReplicatedStorage(files, new UUID(0, 0), scratch),
                 secretId -> Optional.of(credential),
                 clock,

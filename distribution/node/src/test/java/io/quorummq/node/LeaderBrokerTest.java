@@ -4,6 +4,7 @@ package io.quorummq.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorummq.core.artemis.BrokerConfiguration;
+import io.quorummq.core.memory.MemoryAlarm;
 import io.quorummq.core.memory.MemoryBudget;
 import io.quorummq.replication.artemis.ReplicatedStorage;
 import io.quorummq.replication.leadership.LeaderFiles;
@@ -57,6 +58,7 @@ final class LeaderBrokerTest {
                 BrokerConfiguration.read(Path.of("..", "..", "etc", "broker.xml"), directory)
                         .secluded(),
                 MemoryBudget.ofThisProcess(),
+                MemoryAlarm.disabled(MemoryBudget.ofThisProcess()),
                 new ReplicatedStorage(files, new UUID(0, 0), directory.resolve("scratch")),
                 secretId -> Optional.empty(),
                 InstantSource.system(),

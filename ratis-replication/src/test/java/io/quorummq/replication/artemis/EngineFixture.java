@@ -6,6 +6,7 @@ import io.quorummq.core.artemis.EmbeddedArtemis;
 import io.quorummq.core.artemis.EngineSettings;
 import io.quorummq.core.artemis.storage.Storage;
 import io.quorummq.core.credential.Credential;
+import io.quorummq.core.memory.MemoryAlarm;
 import io.quorummq.replication.FreePort;
 import io.quorummq.replication.leadership.LeaderFiles;
 import jakarta.jms.Connection;
@@ -75,6 +76,7 @@ public final class EngineFixture {
         return new EmbeddedArtemis(
                 BrokerConfiguration.read(file, home),
                 EngineSettings.DEFAULT,
+                MemoryAlarm.disabled(EngineSettings.DEFAULT.budget()),
                 storage,
                 id -> Optional.of(CREDENTIAL)
                         .filter(known -> !isRemoved && known.secretId().equals(id)),

@@ -1,21 +1,28 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.amqp;
 
+import io.quorummq.core.artemis.flow.AmqpInput;
+import io.quorummq.core.artemis.flow.IncomingFlow;
 import io.quorummq.core.artemis.tenant.SendRates;
 import io.quorummq.core.thread.Unattended;
 import java.util.function.Function;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.protocol.amqp.proton.AMQPConnectionContext;
 import org.apache.activemq.artemis.protocol.amqp.proton.AMQPSessionContext;
+import org.apache.activemq.artemis.protocol.amqp.proton.MessageReader;
 import org.apache.activemq.artemis.protocol.amqp.proton.ProtonServerReceiverContext;
+import org.apache.qpid.proton.amqp.messaging.DeliveryAnnotations;
+import org.apache.qpid.proton.engine.Delivery;
 import org.apache.qpid.proton.engine.Receiver;
 import org.jspecify.annotations.Nullable;
 
 /** Takes the messages of one sender, who gets little credit at a time where a rate binds it, and none while it is ahead of that. */
 final class PacedReceiver extends ProtonServerReceiverContext {
     private final Function<@Nullable SimpleString, SendRates> rates;
+    private final @Nullable AmqpInput input;
     private long lastBytes = Long.MAX_VALUE;
     private boolean isWaiting;
 
@@ -26,6 +33,25 @@ final class PacedReceiver extends ProtonServerReceiverContext {
             Function<@Nullable SimpleString, SendRates> rates) {
         super(session.getSessionSPI(), connection, session, receiver);
         this.rates = rates;
+        this.input = IncomingFlow.amqpInputOf(connection.getConnectionCallback().getTransportConnection());
+    }
+
+    /** Called for each frame of a message until it is known whether the message is large. */
+    @Override
+    protected @Nullable MessageReader trySelectMessageReader(Receiver link, Delivery delivery) {
+        if (input != null && delivery.isPartial()) {
+            input.onPartial(delivery);
+        }
+        return super.trySelectMessageReader(link, delivery);
+    }
+
+    @Override
+    protected void actualDelivery(
+            Message message, Delivery delivery, DeliveryAnnotations annotations, Receiver link, Transaction tx) {
+        if (input != null) {
+            input.onMessage(sessionSPI, delivery, message);
+        }
+        super.actualDelivery(message, delivery, annotations, link, tx);
     }
 
     /** Called for each message; what is decided is noted for {@link LinkRouting#of}. */

@@ -90,7 +90,7 @@ final class CmqSender {
                 SendRules.of(rules),
                 messages.size(),
                 !messages.get(0).delay().isZero());
-        Room.admit(queue, messages);
+        room.admit(queue, messages);
     }
 
     /** Stores all in the transaction, which ends here; without one a single message is its own. */

@@ -79,7 +79,7 @@ final class HalfQueue implements HalfMessages {
     @Override
     public CompletionStage<List<MessageId>> prepare(List<NewMessage> messages, String account, Duration firstQuery) {
         requireRoom(messages.size(), false);
-        Room.admit(queue, messages);
+        room.admit(queue, messages);
         var halves = new ArrayList<HalfMessage>();
         for (var message : messages) {
             var id = server.getStorageManager().generateID();

@@ -5,6 +5,7 @@ import io.quorummq.core.artemis.part.EnginePart;
 import io.quorummq.core.limit.Limit;
 import io.quorummq.core.limit.LimitUsage;
 import io.quorummq.core.limit.ResourceLimits;
+import io.quorummq.core.memory.MemoryAlarm;
 import java.time.InstantSource;
 import java.util.List;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
@@ -16,10 +17,10 @@ public final class LimitEngine implements EnginePart {
     private final Rejections rejections;
     private final QueueLimit queues;
 
-    public LimitEngine(ActiveMQServer server, ResourceLimits limits, InstantSource clock) {
+    public LimitEngine(ActiveMQServer server, ResourceLimits limits, MemoryAlarm alarm, InstantSource clock) {
         this.limits = limits;
         this.rejections = new Rejections(limits, clock);
-        this.queues = new QueueLimit(server, limits.max(Limit.QUEUES), rejections);
+        this.queues = new QueueLimit(server, limits.max(Limit.QUEUES), alarm, rejections);
     }
 
     @Override

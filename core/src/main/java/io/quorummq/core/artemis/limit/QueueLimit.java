@@ -4,6 +4,7 @@ package io.quorummq.core.artemis.limit;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.artemis.part.InternalQueues;
 import io.quorummq.core.limit.Limit;
+import io.quorummq.core.memory.MemoryAlarm;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 public final class QueueLimit implements ActiveMQServerAddressPlugin, ActiveMQServerBindingPlugin {
     private final ActiveMQServer server;
     private final long max;
+    private final MemoryAlarm alarm;
     private final Rejections rejections;
 
     /** The number of bindings of each address. */
@@ -36,9 +38,10 @@ public final class QueueLimit implements ActiveMQServerAddressPlugin, ActiveMQSe
     /** Whether a queue is being created that was admitted with its address. Guarded by the post office's monitor. */
     private boolean isCreatingQueue;
 
-    QueueLimit(ActiveMQServer server, long max, Rejections rejections) {
+    QueueLimit(ActiveMQServer server, long max, MemoryAlarm alarm, Rejections rejections) {
         this.server = server;
         this.max = max;
+        this.alarm = alarm;
         this.rejections = rejections;
     }
 
@@ -105,7 +108,8 @@ public final class QueueLimit implements ActiveMQServerAddressPlugin, ActiveMQSe
         try {
             admit(isUnbound(address) ? 0 : 1, "a request of the CMQ API");
         } catch (ActiveMQException rejected) {
-            throw error.explained(String.valueOf(rejected.getMessage()));
+            // callers retry an internal error, and the alarm clears by itself
+            throw (alarm.isRaised() ? CmqError.INTERNAL_ERROR : error).explained(String.valueOf(rejected.getMessage()));
         }
     }
 
@@ -122,6 +126,9 @@ public final class QueueLimit implements ActiveMQServerAddressPlugin, ActiveMQSe
      * @param added by how much the count would grow: zero for the first queue of an existing address
      */
     private void admit(int added, String client) throws ActiveMQException {
+        if (alarm.isRaised()) {
+            throw new LimitExceededException("New queues and addresses are rejected because " + alarm.reason());
+        }
         if (added > 0 && used() + added > max) {
             throw rejections.reject(Limit.QUEUES, client);
         }

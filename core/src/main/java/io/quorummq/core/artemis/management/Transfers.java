@@ -42,7 +42,7 @@ record Transfers(ActiveMQServer server, Room room, InstantSource clock) {
                 new NewMessage(body, Duration.ZERO), id.value(), id, target.getAddress(), clock.millis());
         requireSize(target, message);
         if (target instanceof GateQueue gate) {
-            Room.admit(gate, List.of(new NewMessage(body, Duration.ZERO)));
+            room.admit(gate, List.of(new NewMessage(body, Duration.ZERO)));
         }
         try (var operation = new Operation(server)) {
             var tx = new TransactionImpl(server.getStorageManager());

@@ -37,11 +37,17 @@ public final class Room {
     }
 
     /** Counts a send against the rates of its queue, which may refuse it, and its bytes against its tenant's. */
-    public static void admit(GateQueue queue, List<NewMessage> messages) {
+    public void admit(GateQueue queue, List<NewMessage> messages) {
         LongSupplier bytes = () -> messages.stream().mapToLong(NewMessage::size).sum();
+        checkMemoryAlarm(bytes);
         queue.rules().rate().admit(Traffic.SEND, Duration.ZERO);
         queue.rules().rate().sent(bytes);
         queue.rules().tenant().rate().sent(bytes);
+    }
+
+    /** Rejects a request that sends this many bytes if the memory alarm requires it. */
+    public void checkMemoryAlarm(LongSupplier bytes) {
+        limits.alarm().admit(bytes);
     }
 
     /** Where JMS and AMQP senders are held back until there is room; a request of HTTP would block its client. */

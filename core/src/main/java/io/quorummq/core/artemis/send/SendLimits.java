@@ -12,8 +12,10 @@ import java.util.List;
  * @param delayMax the longest delay of a message
  * @param asSent addresses, or beginnings of addresses that end with {@code *}, whose messages are stored durably only if
  *     their sender asks for it, as in Artemis
+ * @param alarm throttles and rejects producers while the heap is nearly full
  */
-public record SendLimits(long delayedMessagesMax, long delayedBytesMax, Duration delayMax, List<String> asSent) {
+public record SendLimits(
+        long delayedMessagesMax, long delayedBytesMax, Duration delayMax, List<String> asSent, MemoryAlarmRule alarm) {
     public SendLimits {
         asSent = List.copyOf(asSent);
     }

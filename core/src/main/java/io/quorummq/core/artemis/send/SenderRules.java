@@ -62,18 +62,27 @@ public final class SenderRules implements ActiveMQServerMessagePlugin {
             return;
         }
         try {
-            check(session, message, address);
+            if (!address.equals(server.getConfiguration().getManagementAddress())) {
+                limits.alarm().check(session, message, SendTransaction.includesSend(session, tx));
+            }
+            checkMessage(session, message, address);
         } catch (ActiveMQException refusal) {
-            if (tx != null) {
-                // core clients do not wait for the answer to a send in a transaction: its commit has to tell them
-                tx.markAsRollbackOnly(refusal);
+            SendTransaction.fail(session, tx, refusal);
+            if ("STOMP".equals(session.getRemotingConnection().getProtocolName())) {
+                // Artemis' ERROR frame shows the rejected message, but not the reason
+                message.putStringProperty("rejected-because", refusal.getMessage());
             }
             throw refusal;
         }
     }
 
-    /** Refuses the message, or makes it what is stored. */
+    /** Rejects a message that is sent outside a transaction, or prepares it for being stored. */
     public void check(ServerSession session, Message message, SimpleString address) throws ActiveMQException {
+        limits.alarm().check(session, message, false);
+        checkMessage(session, message, address);
+    }
+
+    private void checkMessage(ServerSession session, Message message, SimpleString address) throws ActiveMQException {
         refuseWhenDiskIsFull(address);
         var internal = InternalQueues.of(
                 CompositeAddress.isFullyQualified(address) ? CompositeAddress.extractQueueName(address) : address);

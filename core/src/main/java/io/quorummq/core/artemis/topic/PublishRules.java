@@ -7,6 +7,7 @@ import io.quorummq.core.artemis.message.MessageMapper;
 import io.quorummq.core.artemis.send.DurableForm;
 import io.quorummq.core.artemis.send.Refusal;
 import io.quorummq.core.artemis.send.SendLimits;
+import io.quorummq.core.artemis.send.SendTransaction;
 import java.time.InstantSource;
 import java.util.List;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
@@ -41,9 +42,7 @@ final class PublishRules implements ActiveMQServerMessagePlugin {
             subscribers.requireRoom(topic, List.of(message));
         } catch (CmqException full) {
             var refusal = new Refusal(full.message());
-            if (tx != null) {
-                tx.markAsRollbackOnly(refusal);
-            }
+            SendTransaction.fail(session, tx, refusal);
             throw refusal;
         }
         // the publisher's own clock may be days behind, and subscriptions keep a message for one

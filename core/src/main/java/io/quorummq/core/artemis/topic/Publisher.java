@@ -40,6 +40,8 @@ final class Publisher {
         try (var operation = new Operation(server)) {
             subscribers.require(address, made);
             room.refuseWhenDiskIsFull();
+            room.checkMemoryAlarm(
+                    () -> made.stream().mapToLong(Message::getEncodeSize).sum());
             Room.refuseWhereSendersWait(server.getPagingManager().getPageStore(address));
             subscribers.requireRoom(address, made);
             var tx = new TransactionImpl(server.getStorageManager());

@@ -1,0 +1,73 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.flow;
+
+import io.netty.channel.ChannelPipeline;
+import io.quorummq.core.artemis.part.PrivateField;
+import io.quorummq.core.memory.MemoryAlarm;
+import java.lang.invoke.VarHandle;
+import java.util.Map;
+import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.core.protocol.core.Channel;
+import org.apache.activemq.artemis.core.protocol.core.Packet;
+import org.apache.activemq.artemis.core.protocol.core.ServerSessionPacketHandler;
+import org.apache.activemq.artemis.core.protocol.core.impl.RemotingConnectionImpl;
+import org.apache.activemq.artemis.core.protocol.core.impl.wireformat.SessionSendContinuationMessage;
+import org.apache.activemq.artemis.core.protocol.core.impl.wireformat.SessionSendMessage;
+import org.apache.activemq.artemis.core.server.ServerSession;
+import org.apache.activemq.artemis.utils.actors.Actor;
+
+/** The input of a core connection. Each of its sessions queues packets in an actor of its own. */
+final class CoreInput extends FramedInput {
+    private static final VarHandle CHANNELS = PrivateField.of(RemotingConnectionImpl.class, "channels", Map.class);
+    private static final VarHandle PACKET_ACTOR =
+            PrivateField.of(ServerSessionPacketHandler.class, "packetActor", Actor.class);
+
+    private final Map<?, ?> channels;
+    private final MemoryAlarm alarm;
+    private final SessionExecutors executors = new SessionExecutors();
+
+    /** A large message is a new object by the time it is routed, so it cannot be marked when it arrives. */
+    private volatile boolean sendsLargeMessagesUnconfirmed;
+
+    CoreInput(RemotingConnectionImpl connection, ChannelPipeline pipeline, MemoryAlarm alarm) {
+        super(pipeline);
+        this.channels = (Map<?, ?>) CHANNELS.get(connection);
+        this.alarm = alarm;
+    }
+
+    void onMessage(SessionSendMessage packet) {
+        if (!packet.isRequiresResponse() && packet.getPacketSize() > ORDINARY_FRAME_BYTES_MAX) {
+            sendsLargeMessagesUnconfirmed = true;
+        } else if (packet.isRequiresResponse() && alarm.isRaised()) {
+            packet.getMessage().setUserContext(CoreInput.class, true);
+        }
+        addExecutorOf(packet);
+    }
+
+    void onChunk(SessionSendContinuationMessage packet) {
+        if (!packet.isContinues() && !packet.isRequiresResponse()) {
+            sendsLargeMessagesUnconfirmed = true;
+        }
+        addExecutorOf(packet);
+    }
+
+    private void addExecutorOf(Packet packet) {
+        if (channels.get(packet.getChannelID()) instanceof Channel channel
+                && channel.getHandler() instanceof ServerSessionPacketHandler session) {
+            executors.add(PACKET_ACTOR.get(session));
+        }
+    }
+
+    @Override
+    public boolean isIdle() {
+        return executors.areIdle();
+    }
+
+    @Override
+    public boolean canReject(ServerSession session, Message message, boolean isTransacted) {
+        return isTransacted
+                || (message.isLargeMessage()
+                        ? !sendsLargeMessagesUnconfirmed
+                        : message.getUserContext(CoreInput.class) != null);
+    }
+}

@@ -1,0 +1,39 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.flow;
+
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelPipeline;
+import io.netty.handler.codec.ByteToMessageDecoder;
+
+/** The input of a protocol whose frames a Netty decoder assembles in direct memory, with no useful limit on their size. */
+abstract class FramedInput implements ProtocolInput {
+    private long bytesSinceLastFrame;
+
+    /** Observes the frame decoder, which is the last decoder of the pipeline. */
+    FramedInput(ChannelPipeline pipeline) {
+        var decoder = "";
+        for (var handler : pipeline) {
+            if (handler.getValue() instanceof ByteToMessageDecoder) {
+                decoder = handler.getKey();
+            }
+        }
+        pipeline.addAfter(decoder, null, new ChannelInboundHandlerAdapter() {
+            @Override
+            public void channelRead(ChannelHandlerContext context, Object frame) {
+                bytesSinceLastFrame = 0;
+                context.fireChannelRead(frame);
+            }
+        });
+    }
+
+    @Override
+    public final void received(int bytes) {
+        bytesSinceLastFrame += bytes;
+    }
+
+    @Override
+    public final long partialBytes() {
+        return bytesSinceLastFrame;
+    }
+}

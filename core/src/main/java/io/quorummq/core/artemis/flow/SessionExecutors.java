@@ -1,0 +1,35 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.flow;
+
+import io.quorummq.core.artemis.part.PrivateField;
+import java.lang.invoke.VarHandle;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import org.apache.activemq.artemis.utils.actors.ProcessorBase;
+import org.jspecify.annotations.Nullable;
+
+/** The executors in which messages of one connection wait to be routed. Artemis does not limit their queues. */
+final class SessionExecutors {
+    private static final VarHandle TASKS = PrivateField.of(ProcessorBase.class, "tasks", Queue.class);
+
+    private final List<ProcessorBase<?>> busy = new ArrayList<>(1);
+
+    /** Remembers an executor that is given a message, until it is found idle. */
+    void add(@Nullable Object executor) {
+        if (executor instanceof ProcessorBase<?> processor && !busy.contains(processor)) {
+            busy.add(processor);
+        }
+    }
+
+    boolean areIdle() {
+        busy.removeIf(SessionExecutors::isIdle);
+        return busy.isEmpty();
+    }
+
+    /** An executor that has tasks but still waits for a thread is not running, so its state alone does not tell. */
+    static boolean isIdle(@Nullable Object executor) {
+        return !(executor instanceof ProcessorBase<?> processor)
+                || (((Queue<?>) TASKS.get(processor)).isEmpty() && processor.status() != ProcessorBase.STATE_RUNNING);
+    }
+}

@@ -14,6 +14,7 @@ import io.quorummq.core.artemis.catalog.Spellings;
 import io.quorummq.core.artemis.consumer.BrowserRules;
 import io.quorummq.core.artemis.consumer.Refusals;
 import io.quorummq.core.artemis.deadletter.PagedDeadLetters;
+import io.quorummq.core.artemis.decode.UnsafeMessages;
 import io.quorummq.core.artemis.delay.DelayEngine;
 import io.quorummq.core.artemis.flow.IncomingFlow;
 import io.quorummq.core.artemis.half.HalfEngine;
@@ -32,6 +33,7 @@ import io.quorummq.core.artemis.security.OpenConnections;
 import io.quorummq.core.artemis.security.Permissions;
 import io.quorummq.core.artemis.security.SessionlessQueues;
 import io.quorummq.core.artemis.selector.CoreSelectors;
+import io.quorummq.core.artemis.selector.SelectorDepth;
 import io.quorummq.core.artemis.send.CommittedSends;
 import io.quorummq.core.artemis.send.FederatedMessages;
 import io.quorummq.core.artemis.send.MemoryAlarmRule;
@@ -137,15 +139,17 @@ public final class EmbeddedArtemis implements AutoCloseable {
     }
 
     /** What binds clients, whatever parts there are; a message passes these before the parts decide where it goes. */
-    private List<ActiveMQServerBasePlugin> rules() {
+    private List<ActiveMQServerBasePlugin> rules(UnsafeMessages unsafe) {
         return List.of(
+                unsafe,
+                new SelectorDepth(),
                 new SenderRules(server, context.queues(), sendLimits, context.totals(), context.clock()),
                 server.repeatedSends(),
                 server.branches(),
                 server.owners(),
                 server.returning(),
                 new BrowserRules(),
-                new BodySize(),
+                new BodySize(context.budget()),
                 new DeletedTemporaryQueues(),
                 new DeletionRules(server),
                 new OwnQueueRules(),
@@ -171,8 +175,10 @@ public final class EmbeddedArtemis implements AutoCloseable {
         server.getServiceRegistry().addIncomingInterceptor(server.returning());
         server.getServiceRegistry().addIncomingInterceptor(new SessionlessQueues());
         server.getServiceRegistry().addIncomingInterceptor(incomingFlow);
-        server.openWireClients().interceptor().ifPresent(server.getServiceRegistry()::addIncomingInterceptor);
-        server.registerBrokerPlugins(rules());
+        var unsafe = new UnsafeMessages(new BodySize(context.budget()).convertedBytesMax());
+        server.getServiceRegistry().addIncomingInterceptor(unsafe);
+        server.openWireClients().interceptor(unsafe).ifPresent(server.getServiceRegistry()::addIncomingInterceptor);
+        server.registerBrokerPlugins(rules(unsafe));
         context.parts().forEach(part -> server.registerBrokerPlugins(part.plugins()));
         try {
             startListeningLast();

@@ -15,12 +15,15 @@ import io.quorummq.core.artemis.consumer.ReturningConsumers;
 import io.quorummq.core.artemis.consumer.UnreadableMessages;
 import io.quorummq.core.artemis.convert.Attempts;
 import io.quorummq.core.artemis.convert.ConvertingCallback;
+import io.quorummq.core.artemis.convert.LargeConversions;
 import io.quorummq.core.artemis.convert.RequestIds;
 import io.quorummq.core.artemis.limit.LimitEngine;
+import io.quorummq.core.artemis.message.BodySize;
 import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.queue.GateQueueFactory;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.artemis.security.OpenWireClients;
+import io.quorummq.core.artemis.selector.SelectorDepth;
 import io.quorummq.core.artemis.selector.Selectors;
 import io.quorummq.core.artemis.storage.Storage;
 import io.quorummq.core.artemis.tenant.Owners;
@@ -77,6 +80,7 @@ final class EngineServer extends SessionServer {
     private final RepeatedSends repeatedSends = new RepeatedSends(this, answers);
     private final RequestIds requestIds = new RequestIds();
     private final ReturningConsumers returning;
+    private final LargeConversions conversions;
     private final QueueLookup lookup;
     private final DeclaredQueues declared = new DeclaredQueues(this);
     private final Attempts attempts = new Attempts(() -> !isStarted(), LeftLinks::failedAtFirst);
@@ -92,6 +96,7 @@ final class EngineServer extends SessionServer {
         this.returning = new ReturningConsumers(this, security::tenantOf);
         this.security = security;
         this.context = context;
+        this.conversions = new LargeConversions(new BodySize(context.budget()).convertedBytesMax(), BodySize::of);
         this.lookup = new QueueLookup(this, context.queues());
         this.unreadable = new UnreadableMessages(this, context.clock());
         setHAPolicy(new EnginePolicy(context, repeatedSends));
@@ -240,6 +245,7 @@ final class EngineServer extends SessionServer {
         if (forced) {
             declared.settle(queue);
         }
+        SelectorDepth.check(queue.getFilterString());
         var updated = super.updateQueue(queue, forced);
         if (updated != null) {
             context.part(TenantEngine.class).afterUpdateQueue(updated);
@@ -273,7 +279,7 @@ final class EngineServer extends SessionServer {
 
     @Override
     SessionCallback around(SessionCallback callback) {
-        return new ConvertingCallback(callback, unreadable, requestIds, attempts, returning::keep);
+        return new ConvertingCallback(callback, unreadable, requestIds, attempts, returning::keep, conversions);
     }
 
     /** Core consumers whose queue was deleted. */

@@ -37,6 +37,7 @@ public final class AmqpConnections implements ActiveMQServerConnectionPlugin {
     public void afterCreateConnection(RemotingConnection connection) {
         if (connection instanceof ActiveMQProtonRemotingConnection amqp) {
             var context = amqp.getAmqpConnection();
+            CheckedFrames.install(context.getHandler().getTransport());
             context.addEventHandler(new LinkSelectors());
             context.addEventHandler(new Drains(context, refusals));
             context.addEventHandler(new LinkRouting(context, address -> rates.apply(connection, address)));

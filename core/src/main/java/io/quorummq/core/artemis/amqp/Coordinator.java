@@ -32,6 +32,7 @@ final class Coordinator implements ProtonDeliveryHandler {
 
     @Override
     public void onMessage(Delivery delivery) throws ActiveMQAMQPException {
+        IncomingTransfer.checkWhole(delivery);
         artemis.onMessage(delivery);
         undecided.removeIf(ProtonTransactionImpl::isDischarged);
         if (artemis.getCurrentTransaction() instanceof ProtonTransactionImpl current

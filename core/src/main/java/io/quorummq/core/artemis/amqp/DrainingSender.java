@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.amqp;
 
+import io.quorummq.core.artemis.convert.ShownReference;
 import java.util.function.BiConsumer;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.core.server.MessageReference;
@@ -48,6 +49,15 @@ final class DrainingSender extends ProtonServerSenderContext {
         super(connection, sender, session, session.getSessionSPI());
         this.refusals = refusals;
         this.acks = new SettledAcks(connection, session.getSessionSPI());
+    }
+
+    @Override
+    public int deliverMessage(MessageReference ref, ServerConsumer consumer) throws Exception {
+        var delivered = super.deliverMessage(ref, consumer);
+        if (ref instanceof ShownReference shown && shown.isWorthReleasing()) {
+            connection.runNow(shown::release); // runs after the write, on the same thread
+        }
+        return delivered;
     }
 
     @Override

@@ -42,7 +42,8 @@ final class PacedReceiver extends ProtonServerReceiverContext {
         if (input != null && delivery.isPartial()) {
             input.onPartial(delivery);
         }
-        return super.trySelectMessageReader(link, delivery);
+        return IncomingTransfer.reader(
+                this, delivery, super.trySelectMessageReader(link, delivery), this::closeCurrentReader);
     }
 
     @Override

@@ -36,7 +36,7 @@ public final class UnreadableMessages implements SetAside, ActiveMQServerMessage
      * core client acknowledges all that came before what it got.
      */
     @Override
-    public void setAside(ServerConsumer consumer, MessageReference ref, Exception reason) {
+    public void setAside(ServerConsumer consumer, MessageReference ref, Throwable reason) {
         if (!consumer.isBrowseOnly()) {
             var queue = ref.getQueue();
             Refusals.of(consumer).hold(true);
@@ -44,7 +44,7 @@ public final class UnreadableMessages implements SetAside, ActiveMQServerMessage
         }
     }
 
-    private void setAside(Queue queue, ServerConsumer consumer, long id, Exception reason) {
+    private void setAside(Queue queue, ServerConsumer consumer, long id, Throwable reason) {
         var refusals = Refusals.of(consumer);
         try {
             var ref = consumer.removeReferenceByID(id);

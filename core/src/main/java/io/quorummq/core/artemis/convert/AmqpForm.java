@@ -3,9 +3,11 @@ package io.quorummq.core.artemis.convert;
 
 import static org.apache.activemq.artemis.protocol.amqp.proton.AmqpSupport.CORE_MESSAGE_TUNNELING_SUPPORT;
 
+import io.quorummq.core.artemis.decode.CoreEncoding;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessage;
+import org.apache.activemq.artemis.protocol.amqp.broker.AMQPStandardMessage;
 import org.apache.activemq.artemis.protocol.amqp.converter.CoreAmqpConverter;
 import org.apache.activemq.artemis.protocol.amqp.proton.AmqpSupport;
 import org.apache.activemq.artemis.protocol.amqp.proton.ProtonServerSenderContext;
@@ -15,11 +17,15 @@ final class AmqpForm implements Form {
     @Override
     public Message of(Message stored, ServerConsumer consumer) throws Exception {
         if (stored instanceof AMQPMessage amqp) {
-            ClaimedLength.correct(amqp);
-            return DeliveryModes.amqp(stored, amqp);
+            // a paged message may be read again before it is written, without the correction
+            return DeliveryModes.amqp(
+                    stored, ClaimedLength.correct(amqp) ? new AmqpCopy((AMQPStandardMessage) amqp) : amqp);
         }
         if (takesCore(consumer)) {
             return stored;
+        }
+        if (stored.toCore().getType() == Message.OBJECT_TYPE) {
+            CoreEncoding.checkBody(Message.OBJECT_TYPE, stored.toCore().getDataBuffer());
         }
         var converted = CoreAmqpConverter.fromCore(WholeTexts.of(stored.toCore()), null);
         annotate(converted, stored);

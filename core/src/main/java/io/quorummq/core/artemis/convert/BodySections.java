@@ -1,8 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.convert;
 
+import io.quorummq.core.artemis.decode.AmqpEncoding;
+import io.quorummq.core.artemis.decode.UnsafeEncodingException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPLargeMessage;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessage;
 import org.apache.activemq.artemis.protocol.amqp.util.NettyReadable;
@@ -10,6 +13,7 @@ import org.apache.activemq.artemis.protocol.amqp.util.TLSEncode;
 import org.apache.qpid.proton.amqp.messaging.AmqpSequence;
 import org.apache.qpid.proton.amqp.messaging.AmqpValue;
 import org.apache.qpid.proton.amqp.messaging.Data;
+import org.apache.qpid.proton.amqp.messaging.Footer;
 import org.apache.qpid.proton.amqp.messaging.Section;
 import org.apache.qpid.proton.codec.ReadableBuffer;
 
@@ -17,24 +21,26 @@ import org.apache.qpid.proton.codec.ReadableBuffer;
 public final class BodySections {
     private BodySections() {}
 
-    /** All of them: one value, or any number of data or sequence sections. */
+    /**
+     * All of them: one value, or any number of data or sequence sections.
+     *
+     * @throws UnsafeEncodingException if the body is nested too deeply or has too many values
+     */
     public static List<Section> of(AMQPMessage message) {
-        if (message instanceof AMQPLargeMessage large) {
-            return decoded(large.getData());
-        }
-        ClaimedLength.correct(message);
-        var first = message.getBody();
-        if (first == null) {
-            return List.of();
-        }
-        // a value stands alone; of the others there may be several
-        return first instanceof AmqpValue ? List.of(first) : all(message.getSendBuffer(1, null));
+        return read(message, encoded -> decoded(encoded, false));
     }
 
-    /** Artemis makes a copy, in a buffer from a pool, where the sender added delivery annotations. */
-    private static List<Section> all(ReadableBuffer encoded) {
+    /** The same, followed by the footer if there is one. */
+    static List<Section> withFooter(AMQPMessage message) {
+        return read(message, encoded -> decoded(encoded, true));
+    }
+
+    /** Reads the encoding of a whole message. Artemis copies it to a pooled buffer if it has delivery annotations. */
+    public static <T> T read(AMQPMessage message, Function<ReadableBuffer, T> reader) {
+        ClaimedLength.correct(message);
+        var encoded = message instanceof AMQPLargeMessage large ? large.getData() : message.getSendBuffer(1, null);
         try {
-            return decoded(encoded);
+            return reader.apply(encoded);
         } finally {
             if (encoded instanceof NettyReadable pooled) {
                 pooled.getByteBuf().release();
@@ -42,14 +48,22 @@ public final class BodySections {
         }
     }
 
-    private static List<Section> decoded(ReadableBuffer encoded) {
+    private static List<Section> decoded(ReadableBuffer encoded, boolean withFooter) {
+        AmqpEncoding.skipHead(encoded);
+        AmqpEncoding.checkBody(encoded);
         var decoder = TLSEncode.getDecoder();
         var found = new ArrayList<Section>();
         decoder.setBuffer(encoded);
         try {
             while (encoded.hasRemaining()) {
                 var section = decoder.readObject();
-                if (section instanceof AmqpValue || section instanceof Data || section instanceof AmqpSequence) {
+                if (section instanceof AmqpValue value && !withFooter && found.isEmpty()) {
+                    return List.of(value);
+                }
+                if (section instanceof AmqpValue
+                        || section instanceof Data
+                        || section instanceof AmqpSequence
+                        || (withFooter && section instanceof Footer)) {
                     found.add((Section) section);
                 }
             }

@@ -18,30 +18,33 @@ final class ClaimedLength {
 
     private ClaimedLength() {}
 
-    /** Has the text end where the message does; what is not such a text stays as it is. */
-    static void correct(AMQPMessage message) {
+    /** Has the text end where the message does; what is not such a text stays as it is. Returns whether it did. */
+    static boolean correct(AMQPMessage message) {
         if (!(message instanceof AMQPStandardMessage) || message.getDeliveryAnnotations() != null) {
-            return;
+            return false;
         }
         var data = message.getSendBuffer(1, null);
         var start = AMQPMessageBrokerAccessor.getRemainingBodyPosition(message);
         if (start < 0 || !data.hasArray() || data.limit() - start <= VALUE.length + Integer.BYTES) {
-            return;
+            return false;
         }
         var body = ByteBuffer.wrap(data.array(), data.arrayOffset() + start, data.limit() - start);
         var descriptor = new byte[VALUE.length];
         body.get(descriptor);
         if (!Arrays.equals(descriptor, VALUE)) {
-            return;
+            return false;
         }
         var type = body.get();
         body.mark();
         if (type == EncodingCodes.STR8 && Byte.toUnsignedInt(body.get()) > body.remaining()) {
             var length = body.remaining();
             body.reset().put((byte) length);
+            return true;
         } else if (type == EncodingCodes.STR32 && body.getInt() > body.remaining()) {
             var length = body.remaining();
             body.reset().putInt(length);
+            return true;
         }
+        return false;
     }
 }

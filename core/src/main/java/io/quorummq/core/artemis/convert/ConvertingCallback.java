@@ -9,6 +9,7 @@ import org.apache.activemq.artemis.core.protocol.core.impl.CoreSessionCallback;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
 import org.apache.activemq.artemis.core.transaction.Transaction;
+import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessage;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPSessionCallback;
 import org.apache.activemq.artemis.spi.core.protocol.SessionCallback;
 import org.apache.activemq.artemis.spi.core.remoting.ReadyListener;
@@ -22,6 +23,7 @@ public final class ConvertingCallback implements SessionCallback {
     private final SetAside setAside;
     private final Attempts attempts;
     private final Predicate<ServerConsumer> kept;
+    private final LargeConversions conversions;
     private final Form form;
     private final BrowserEnds browserEnds = new BrowserEnds();
 
@@ -35,7 +37,9 @@ public final class ConvertingCallback implements SessionCallback {
             SetAside setAside,
             RequestIds ids,
             Attempts attempts,
-            Predicate<ServerConsumer> kept) {
+            Predicate<ServerConsumer> kept,
+            LargeConversions conversions) {
+        this.conversions = conversions;
         this.kept = kept;
         this.session = session;
         this.setAside = setAside;
@@ -48,25 +52,33 @@ public final class ConvertingCallback implements SessionCallback {
         if (browserEnds.keeps(consumer, ref)) {
             return 0;
         }
-        Message shown;
+        var stored = ref.getMessage();
+        return stored instanceof AMQPMessage && session instanceof AMQPSessionCallback
+                ? send(ref, stored, consumer, deliveryCount)
+                : conversions.run(stored, () -> send(ref, stored, consumer, deliveryCount));
+    }
+
+    private int send(MessageReference ref, Message stored, ServerConsumer consumer, int deliveryCount) {
+        MessageReference shown;
         try {
-            shown = form.of(ref.getMessage(), consumer);
-        } catch (Exception e) {
+            shown = shown(ref, stored, form.of(stored, consumer));
+        } catch (Exception | StackOverflowError e) {
             setAside.setAside(consumer, ref, e);
             return 0;
         }
-        return session.sendMessage(shown(ref, shown), consumer, deliveryCount);
+        return session.sendMessage(shown, consumer, deliveryCount);
     }
 
-    private static MessageReference shown(MessageReference ref, Message shown) {
-        return shown == ref.getMessage() ? ref : new ShownReference(ref, shown);
+    private static MessageReference shown(MessageReference ref, Message stored, Message shown) {
+        return shown == stored ? ref : new ShownReference(ref, shown);
     }
 
     @Override
     public int sendLargeMessage(MessageReference ref, ServerConsumer consumer, long bodySize, int deliveryCount) {
         // only core messages come this way, to core consumers
-        var shown = DeliveryModes.head((ICoreMessage) ref.getMessage());
-        return session.sendLargeMessage(shown(ref, shown), consumer, bodySize, deliveryCount);
+        var stored = (ICoreMessage) ref.getMessage();
+        return session.sendLargeMessage(
+                shown(ref, stored, DeliveryModes.head(stored)), consumer, bodySize, deliveryCount);
     }
 
     @Override

@@ -52,8 +52,15 @@ final class CoreForm implements Form {
         message.getPropertyNames(); // has them decoded
         var properties = AMQPMessageBrokerAccessor.getDecodedApplicationProperties(message);
         var annotations = AMQPMessageBrokerAccessor.getDecodedMessageAnnotations(message);
-        var body = body(BodySections.of(message));
-        var footer = message.getFooter();
+        var sections = BodySections.withFooter(message);
+        var body = body(sections.stream()
+                .filter(section -> !(section instanceof Footer))
+                .toList());
+        var footer = sections.stream()
+                .filter(Footer.class::isInstance)
+                .map(Footer.class::cast)
+                .findFirst()
+                .orElse(null);
         var head = AMQPMessageBrokerAccessor.getCurrentProperties(message);
         var converted = AmqpCoreConverter.toCore(
                 message,

@@ -7,5 +7,5 @@ import org.apache.activemq.artemis.core.server.ServerConsumer;
 /** Takes a message from a consumer that cannot be shown it, so that it gets those behind it. */
 @FunctionalInterface
 public interface SetAside {
-    void setAside(ServerConsumer consumer, MessageReference ref, Exception reason);
+    void setAside(ServerConsumer consumer, MessageReference ref, Throwable reason);
 }

@@ -5,10 +5,13 @@ import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.impl.GroupFirstMessageReference;
+import org.jspecify.annotations.Nullable;
 
 /** A message in delivery that shows its consumer another form of itself; all else is that of the stored one. */
-final class ShownReference extends GroupFirstMessageReference {
-    private final Message shown;
+public final class ShownReference extends GroupFirstMessageReference {
+    private static final int SMALL_BYTES_MAX = 4 << 10;
+
+    private volatile @Nullable Message shown;
 
     ShownReference(MessageReference stored, Message shown) {
         super(SimpleString.of(""), stored);
@@ -17,6 +20,18 @@ final class ShownReference extends GroupFirstMessageReference {
 
     @Override
     public Message getMessage() {
-        return shown;
+        var form = shown;
+        return form == null ? super.getMessage() : form;
+    }
+
+    /** Whether the converted form takes enough memory to be worth releasing. */
+    public boolean isWorthReleasing() {
+        var form = shown;
+        return form != null && form.getEncodeSize() > SMALL_BYTES_MAX;
+    }
+
+    /** Drops the converted form once it is written: an AMQP link keeps this reference until the client settles the message. */
+    public void release() {
+        shown = null;
     }
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.convert;
 
+import io.quorummq.core.artemis.decode.CoreEncoding;
 import org.apache.activemq.artemis.api.core.ActiveMQBuffer;
 import org.apache.activemq.artemis.api.core.ICoreMessage;
 import org.apache.activemq.artemis.api.core.Message;
@@ -84,6 +85,7 @@ final class WholeTexts {
             return message;
         }
         var body = message.getDataBuffer();
+        CoreEncoding.checkBody(message.getType(), body);
         copy.removeProperty(Message.HDR_LARGE_COMPRESSED); // it is inflated now
         isRepaired |= copyBody(body, copy);
         // the body of a large one is a file, which need not be read twice

@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.management;
 
 import io.quorummq.core.CmqError;
 import io.quorummq.core.artemis.message.MessageMapper;
+import io.quorummq.core.artemis.selector.SelectorDepth;
 import io.quorummq.core.artemis.selector.Selectors;
 import io.quorummq.core.management.Selection;
 import java.util.Optional;
@@ -34,6 +35,10 @@ public final class MessageSelector implements Predicate<MessageReference> {
     static Optional<Filter> filterOf(String parameter, String text) {
         if (text.length() > SELECTOR_LENGTH_MAX) {
             throw CmqError.OUT_OF_RANGE.because(parameter, text, "up to " + SELECTOR_LENGTH_MAX + " characters");
+        }
+        if (SelectorDepth.isTooDeep(text)) {
+            throw CmqError.OUT_OF_RANGE.because(
+                    parameter, text, "up to " + SelectorDepth.LEVELS_MAX + " levels of parentheses and operators");
         }
         try {
             return Optional.ofNullable(

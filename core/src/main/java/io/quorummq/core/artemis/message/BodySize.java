@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.message;
 
-import java.util.List;
+import io.quorummq.core.memory.MemoryBudget;
 import org.apache.activemq.artemis.api.core.ICoreMessage;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.client.ActiveMQClient;
@@ -21,15 +21,27 @@ import org.slf4j.LoggerFactory;
 public final class BodySize implements ActiveMQServerMessagePlugin {
     private static final Logger LOG = LoggerFactory.getLogger(BodySize.class);
 
-    /** For a CMQ caller, as text, as JSON and as bytes: several times the body. */
-    private static final long CMQ_BYTES_MAX =
-            Math.min(16 << 20, Runtime.getRuntime().maxMemory() / 64);
-    /** For a client of another protocol than the sender's. */
-    private static final long CONVERTED_BYTES_MAX = Runtime.getRuntime().maxMemory() / 8;
+    private static final long CMQ_BYTES_MAX = 16 << 20;
+
+    private final long heapBytes;
 
     /** Marks a message that the log has named already. */
     private enum Named {
         IN_LOG
+    }
+
+    public BodySize(MemoryBudget budget) {
+        heapBytes = budget.heapBytes();
+    }
+
+    /** The largest body for a CMQ caller. As text, as JSON and as bytes it takes several times its size. */
+    private long cmqBytesMax() {
+        return Math.min(CMQ_BYTES_MAX, heapBytes / 64);
+    }
+
+    /** The largest body for a client of another protocol than the sender's. */
+    public long convertedBytesMax() {
+        return heapBytes / 8;
     }
 
     /** What reading the body would bring into memory, as far as it is not there already. */
@@ -47,13 +59,13 @@ public final class BodySize implements ActiveMQServerMessagePlugin {
     }
 
     /** Whether a CMQ caller may get the message. */
-    public static boolean fitsCmq(MessageReference ref) {
-        return fits(ref, CMQ_BYTES_MAX, "CMQ callers");
+    public boolean fitsCmq(MessageReference ref) {
+        return fits(ref, cmqBytesMax(), "CMQ callers");
     }
 
-    /** Whether no more messages should be given to the CMQ caller who gets these. */
-    public static boolean fillAnswer(List<MessageReference> taken) {
-        return taken.stream().mapToLong(ref -> of(ref.getMessage())).sum() > CMQ_BYTES_MAX / 2;
+    /** Whether no more messages should be given to the CMQ caller who gets bodies of this size. */
+    public boolean fillAnswer(long bytes) {
+        return bytes > cmqBytesMax() / 2;
     }
 
     @Override
@@ -62,7 +74,7 @@ public final class BodySize implements ActiveMQServerMessagePlugin {
         var own = ref.getMessage() instanceof AMQPMessage
                 ? ProtonProtocolManagerFactory.AMQP_PROTOCOL_NAME
                 : ActiveMQClient.DEFAULT_CORE_PROTOCOL;
-        return own.equals(protocol) || fits(ref, CONVERTED_BYTES_MAX, protocol + " clients");
+        return own.equals(protocol) || fits(ref, convertedBytesMax(), protocol + " clients");
     }
 
     private static boolean fits(MessageReference ref, long bytesMax, String readers) {

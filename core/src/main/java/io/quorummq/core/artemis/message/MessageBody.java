@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.message;
 
 import io.quorummq.core.artemis.convert.BodySections;
 import io.quorummq.core.artemis.convert.JsonText;
+import io.quorummq.core.artemis.decode.CoreEncoding;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -13,7 +14,6 @@ import java.util.Map;
 import org.apache.activemq.artemis.api.core.ActiveMQBuffer;
 import org.apache.activemq.artemis.api.core.ICoreMessage;
 import org.apache.activemq.artemis.api.core.Message;
-import org.apache.activemq.artemis.protocol.amqp.broker.AMQPLargeMessage;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessage;
 import org.apache.activemq.artemis.reader.MapMessageUtil;
 import org.apache.activemq.artemis.reader.StreamMessageUtil;
@@ -43,7 +43,7 @@ public record MessageBody(String text, boolean isBase64) {
         try {
             return message instanceof AMQPMessage amqp ? ofSections(BodySections.of(amqp)) : ofCore(message.toCore());
         } catch (RuntimeException e) {
-            LOG.warn("Message {} is handed out with its bytes as they are", message.getMessageID(), e);
+            LOG.debug("The body of message {} cannot be decoded and is returned as Base64", message.getMessageID(), e);
             return encoded(message);
         }
     }
@@ -105,6 +105,9 @@ public record MessageBody(String text, boolean isBase64) {
     private static MessageBody ofCore(ICoreMessage message) {
         // inflated, where the client compressed it
         var buffer = message.getDataBuffer();
+        if (message.getType() != Message.OBJECT_TYPE) {
+            CoreEncoding.checkBody(message.getType(), buffer);
+        }
         return switch (message.getType()) {
             case Message.TEXT_TYPE -> ofCoreText(buffer);
             case Message.MAP_TYPE ->
@@ -157,11 +160,8 @@ public record MessageBody(String text, boolean isBase64) {
 
     /** What is left for a message whose body does not keep to its own type. */
     private static MessageBody encoded(Message message) {
-        if (message instanceof AMQPLargeMessage large) {
-            return base64(remaining(large.getData()));
-        }
         if (message instanceof AMQPMessage amqp) {
-            return base64(remaining(amqp.getSendBuffer(1, null)));
+            return base64(BodySections.read(amqp, MessageBody::remaining));
         }
         return base64(remaining(message.toCore().getReadOnlyBodyBuffer()));
     }

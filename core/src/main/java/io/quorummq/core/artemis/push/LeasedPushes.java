@@ -66,7 +66,7 @@ final class LeasedPushes implements PushQueue {
     /** Every message is taken, also one that is too large to be read. */
     private final Reading<Leased> reading = new Reading<>() {
         @Override
-        public boolean canRead(MessageReference ref) {
+        public boolean canRead(MessageReference ref, BodySize sizes) {
             return true;
         }
 
@@ -136,14 +136,26 @@ final class LeasedPushes implements PushQueue {
                 .thenCompose(taken -> {
                     var messages = new ArrayList<PushMessage>();
                     for (var leased : taken) {
-                        reasonAgainst(leased.ref())
-                                .ifPresentOrElse(
-                                        reason -> giveUp(leased.handle(), reason), () -> messages.add(message(leased)));
+                        addOrGiveUp(leased, messages);
                     }
                     return messages.isEmpty() && !taken.isEmpty()
                             ? take(most, lease)
                             : CompletableFuture.completedStage(messages);
                 });
+    }
+
+    /** A message that cannot be read does not hold back the others of its batch. */
+    private void addOrGiveUp(Leased leased, List<PushMessage> messages) {
+        try {
+            reasonAgainst(leased.ref())
+                    .ifPresentOrElse(reason -> giveUp(leased.handle(), reason), () -> messages.add(message(leased)));
+        } catch (Throwable e) {
+            LOG.error(
+                    "Failed to read message {} of subscription {}. It will be retried when its lease ends.",
+                    leased.lease().messageId(),
+                    subscription.id(),
+                    e);
+        }
     }
 
     private static List<Leased> noneWhenClosed(Throwable failure) {
@@ -155,7 +167,7 @@ final class LeasedPushes implements PushQueue {
 
     /** Why a message cannot be posted, if it cannot. */
     private Optional<String> reasonAgainst(MessageReference ref) {
-        if (!BodySize.fitsCmq(ref)) {
+        if (!new BodySize(context.budget()).fitsCmq(ref)) {
             return Optional.of("too large to be pushed");
         }
         return isTooOld(ref) ? Optional.of("too old") : Optional.empty();
@@ -298,7 +310,7 @@ final class LeasedPushes implements PushQueue {
     private void settle(MessageReference ref, Settlement settlement) throws Exception {
         try {
             settlement.of(ref);
-        } catch (Exception e) {
+        } catch (Throwable e) {
             gate.addSorted(ref, true); // else it would be in no queue until the next engine loads it
             gate.deliverAsync();
             throw e;

@@ -12,6 +12,7 @@ import io.quorummq.core.artemis.gate.HiddenMessages;
 import io.quorummq.core.artemis.gate.PlaceJournal;
 import io.quorummq.core.artemis.lease.GivenBack;
 import io.quorummq.core.artemis.lease.Leases;
+import io.quorummq.core.artemis.message.BodySize;
 import io.quorummq.core.artemis.trace.QueueTrace;
 import io.quorummq.core.artemis.trace.TraceEngine;
 import io.quorummq.core.artemis.trace.Traced;
@@ -97,7 +98,7 @@ public final class GateQueue extends QueueImpl implements Traced, DeadLetterSour
         var deadLetters = new DeadLetters(server, context.clock());
         this.removals = new Removals(this, rules, deadLetters);
         this.redelivery = new Redelivery(this, rules, deadLetters, leases, delays, server, context);
-        this.receiver = new Receiver(this, server);
+        this.receiver = new Receiver(this, server, new BodySize(context.budget()));
     }
 
     public QueueRules rules() {

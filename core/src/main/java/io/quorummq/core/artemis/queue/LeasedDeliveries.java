@@ -6,6 +6,7 @@ import io.quorummq.core.artemis.storage.Operation;
 import io.quorummq.core.visibility.Lease;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
@@ -31,48 +32,66 @@ final class LeasedDeliveries {
      * @return false if none of them makes sense: then there is no answer yet
      */
     <D> boolean answer(PendingReceive<D> receive, List<MessageReference> refs) {
-        var fit = queue.leases().fit(refs);
-        if (fit < refs.size()) {
-            queue.addSorted(refs.subList(fit, refs.size()), true);
-        }
-        if (fit == 0) {
-            receive.answer().completeExceptionally(CmqError.TOO_MANY_INACTIVE.because("queueName", queue.getName()));
-            return true;
-        }
-        var deliveries = new ArrayList<D>();
-        var unleased = new ArrayDeque<>(refs.subList(0, fit));
+        var unleased = new ArrayDeque<>(refs);
         try (var operation = new Operation(server)) {
-            while (!unleased.isEmpty()) {
-                var ref = unleased.element();
-                var isLast = unleased.size() == 1;
+            var fitting = refs.subList(0, queue.leases().fit(refs));
+            if (fitting.isEmpty()) {
+                release(unleased);
+                receive.answer()
+                        .completeExceptionally(CmqError.TOO_MANY_INACTIVE.because("queueName", queue.getName()));
+                return true;
+            }
+            var deliveries = new ArrayList<D>();
+            for (var i = 0; i < fitting.size(); i++) {
+                var ref = fitting.get(i);
+                var isLast = i == fitting.size() - 1;
                 var lease = queue.leases().grant(ref, receive.visibility().toMillis(), isLast, operation.completion());
-                queue.purge().endLeasedIfCleared(ref);
                 unleased.remove();
+                queue.purge().endLeasedIfCleared(ref);
                 read(receive.reading(), ref, lease).ifPresent(deliveries::add);
             }
+            release(unleased);
             if (deliveries.isEmpty()) {
                 return false;
             }
             operation.whenDurable(
-                    () -> {
-                        refs.subList(0, fit).forEach(ref -> queue.trace().delivered(ref, receive.client()));
-                        receive.answer().complete(deliveries);
-                    },
-                    receive.answer()::completeExceptionally);
-        } catch (Exception e) {
-            queue.addSorted(List.copyOf(unleased), true);
+                    () -> complete(receive, fitting, deliveries), receive.answer()::completeExceptionally);
+        } catch (Throwable e) {
             LOG.error("Queue {}: a receive failed", queue.getName(), e);
+            release(unleased);
             receive.answer().completeExceptionally(e);
         }
         return true;
+    }
+
+    /** One at a time, so that a message that fails again does not keep the others out of the queue. */
+    private void release(Deque<MessageReference> unleased) {
+        while (!unleased.isEmpty()) {
+            try {
+                queue.addSorted(List.of(unleased.remove()), true);
+            } catch (Throwable e) {
+                LOG.error(
+                        "Failed to release a message to queue {}. It will be redelivered after the next failover or restart.",
+                        queue.getName(),
+                        e);
+            }
+        }
+    }
+
+    private <D> void complete(PendingReceive<D> receive, List<MessageReference> leased, List<D> deliveries) {
+        try {
+            leased.forEach(ref -> queue.trace().delivered(ref, receive.client()));
+        } finally {
+            receive.answer().complete(deliveries);
+        }
     }
 
     /** Empty where the message makes no sense: then it stays leased, lets the others pass and counts as received. */
     private <D> Optional<D> read(Reading<D> reading, MessageReference ref, Lease lease) {
         try {
             return Optional.of(reading.read(ref, lease));
-        } catch (RuntimeException e) {
-            LOG.error("Queue {}: message {} cannot be read", queue.getName(), ref.getMessageID(), e);
+        } catch (Throwable e) {
+            LOG.error("Queue {}: message {} cannot be read", queue.getName(), lease.messageId(), e);
             return Optional.empty();
         }
     }

@@ -25,6 +25,7 @@ final class PendingReceive<D> {
     private final String client;
     private final CompletableFuture<List<D>> answer = new CompletableFuture<>();
     private final List<MessageReference> taken = new ArrayList<>();
+    private long takenBytes;
     private boolean overdue;
     private volatile @Nullable ScheduledFuture<?> timeout;
 
@@ -61,9 +62,15 @@ final class PendingReceive<D> {
         return taken;
     }
 
+    /** @param bytes what reading its body brings into memory */
+    void take(MessageReference ref, long bytes) {
+        takenBytes = taken.isEmpty() ? bytes : takenBytes + bytes;
+        taken.add(ref);
+    }
+
     /** Whether the answer takes no more messages. */
-    boolean isFull() {
-        return taken.size() == max || BodySize.fillAnswer(taken);
+    boolean isFull(BodySize sizes) {
+        return taken.size() == max || sizes.fillAnswer(takenBytes);
     }
 
     /** The caller has waited long enough: if there is nothing to answer him with, he waits no longer. */

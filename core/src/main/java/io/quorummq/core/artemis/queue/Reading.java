@@ -16,8 +16,8 @@ public interface Reading<D> {
     /** As CMQ callers receive, who never get what does not fit into an answer. */
     Reading<Delivery> OF_CMQ = new Reading<>() {
         @Override
-        public boolean canRead(MessageReference ref) {
-            return BodySize.fitsCmq(ref);
+        public boolean canRead(MessageReference ref, BodySize sizes) {
+            return sizes.fitsCmq(ref);
         }
 
         @Override
@@ -27,7 +27,7 @@ public interface Reading<D> {
     };
 
     /** Whether the message may be taken; another one stays, and lets those behind it pass. */
-    boolean canRead(MessageReference ref);
+    boolean canRead(MessageReference ref, BodySize sizes);
 
     /**
      * Whether the receive takes one more message now; else it waits until the queue is asked to deliver again.

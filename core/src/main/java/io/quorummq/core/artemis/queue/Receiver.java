@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.queue;
 
 import io.quorummq.core.CmqError;
+import io.quorummq.core.artemis.message.BodySize;
 import io.quorummq.core.message.Delivery;
 import io.quorummq.core.queue.BrokerClosedException;
 import io.quorummq.core.thread.Unattended;
@@ -36,6 +37,7 @@ public final class Receiver implements Consumer {
     private final GateQueue queue;
     private final ActiveMQServer server;
     private final LeasedDeliveries deliveries;
+    private final BodySize sizes;
     private final Set<PendingReceive<?>> waiting = new LinkedHashSet<>();
     private final List<PendingReceive<?>> served = new ArrayList<>();
     /** Every request without an answer, wherever it is. */
@@ -47,7 +49,8 @@ public final class Receiver implements Consumer {
     private boolean closed;
     private volatile boolean engineCloses;
 
-    Receiver(GateQueue queue, ActiveMQServer server) {
+    Receiver(GateQueue queue, ActiveMQServer server, BodySize sizes) {
+        this.sizes = sizes;
         this.deliveries = new LeasedDeliveries(queue, server);
         this.queue = queue;
         this.server = server;
@@ -183,14 +186,19 @@ public final class Receiver implements Consumer {
         if (next == null || !next.reading().isReady(next.taken().size())) {
             return HandleStatus.BUSY;
         }
-        if (!next.reading().canRead(ref)) {
-            return HandleStatus.NO_MATCH;
+        try {
+            if (!next.reading().canRead(ref, sizes)) {
+                return HandleStatus.NO_MATCH;
+            }
+            next.take(ref, BodySize.of(ref.getMessage()));
+        } catch (Throwable e) {
+            // Artemis would remove this consumer. Reading fails again under the lease, where it is logged and counted.
+            next.take(ref, 0);
         }
-        next.taken().add(ref);
         if (next.taken().size() == 1) {
             served.add(next);
         }
-        if (next.isFull()) {
+        if (next.isFull(sizes)) {
             waiting.remove(next);
         }
         if (!closing) {
@@ -224,19 +232,12 @@ public final class Receiver implements Consumer {
             closing = false;
             answering += answers.size();
             answers.forEach(waiting::remove);
-            for (var request : answers) {
-                for (var ref : request.taken()) {
-                    var group = ref.getMessage().getGroupID();
-                    if (group != null) {
-                        queue.resetGroup(group);
-                    }
-                }
-            }
+            answers.forEach(request -> request.taken().forEach(this::resetGroup));
         }
         for (var request : answers) {
             try {
                 answer(request);
-            } catch (RuntimeException e) {
+            } catch (Throwable e) {
                 fail(request, e);
             }
         }
@@ -245,6 +246,17 @@ public final class Receiver implements Consumer {
             detachIfIdle();
         }
         queue.deliverAsync();
+    }
+
+    private void resetGroup(MessageReference ref) {
+        try {
+            var group = ref.getMessage().getGroupID();
+            if (group != null) {
+                queue.resetGroup(group);
+            }
+        } catch (Throwable e) {
+            LOG.debug("Failed to read the group of a message in queue {}", queue.getName(), e);
+        }
     }
 
     private void answer(PendingReceive<?> request) {
@@ -283,7 +295,7 @@ public final class Receiver implements Consumer {
         }
     }
 
-    private void fail(PendingReceive<?> request, Exception e) {
+    private void fail(PendingReceive<?> request, Throwable e) {
         LOG.error("Queue {}: a receive failed", queue.getName(), e);
         request.answer().completeExceptionally(e);
     }

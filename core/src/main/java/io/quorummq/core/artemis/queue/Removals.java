@@ -103,7 +103,7 @@ public final class Removals {
     boolean left(MessageReference ref) {
         try {
             return queue.purge().endIfCleared(ref, false) || leaves(ref);
-        } catch (Exception e) {
+        } catch (Throwable e) {
             LOG.error("Queue {}: message {} stays", queue.getName(), ref.getMessageID(), e);
             return false;
         }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.security;
 
+import io.quorummq.core.artemis.decode.UnsafeMessages;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.Optional;
@@ -30,17 +31,20 @@ public final class OpenWireClients {
     }
 
     /** Sees all commands of OpenWire, whose classes this module does not know; empty if nobody speaks it here. */
-    public Optional<BaseInterceptor<?>> interceptor() {
+    public Optional<BaseInterceptor<?>> interceptor(UnsafeMessages unsafe) {
         try {
             var kind = Class.forName(INTERCEPTOR);
-            return Optional.of((BaseInterceptor<?>)
-                    Proxy.newProxyInstance(kind.getClassLoader(), new Class<?>[] {kind}, this::intercept));
+            return Optional.of((BaseInterceptor<?>) Proxy.newProxyInstance(
+                    kind.getClassLoader(),
+                    new Class<?>[] {kind},
+                    (proxy, method, arguments) -> intercept(proxy, method, arguments, unsafe)));
         } catch (ClassNotFoundException e) {
             return Optional.empty();
         }
     }
 
-    private Object intercept(Object proxy, Method method, Object[] arguments) throws ReflectiveOperationException {
+    private Object intercept(Object proxy, Method method, Object[] arguments, UnsafeMessages unsafe)
+            throws ReflectiveOperationException {
         return switch (method.getName()) {
             case "intercept" -> {
                 if (FOR_ANYBODY.contains(arguments[0].getClass().getSimpleName())
@@ -48,6 +52,7 @@ public final class OpenWireClients {
                     LAST.set(new Command(client, OperationContextImpl.getContext()));
                 }
                 prefixClientId(arguments[0]);
+                unsafe.interceptOpenWire(arguments[0]);
                 yield true;
             }
             case "equals" -> proxy == arguments[0];

@@ -14,18 +14,18 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Selectors {
     private static final Pattern ASCII = Pattern.compile("\\p{ASCII}*");
-    /** Texts and quoted names are passed over. */
-    private static final Pattern TOKEN = Pattern.compile(
-            "'(?:[^']|'')*'|\"(?:[^\"]|\"\")*\"|\\p{javaJavaIdentifierStart}\\p{javaJavaIdentifierPart}*");
+    /** Texts and quoted names are skipped; one with a doubled quote counts as two. */
+    private static final Pattern TOKEN =
+            Pattern.compile("'[^']*+'|\"[^\"]*+\"|\\p{javaJavaIdentifierStart}\\p{javaJavaIdentifierPart}*");
 
     private static final Pattern QUOTED_NAME =
-            Pattern.compile("'(?:[^']|'')*'|\"(\\p{javaJavaIdentifierStart}\\p{javaJavaIdentifierPart}*)\"");
+            Pattern.compile("'[^']*+'|\"(\\p{javaJavaIdentifierStart}\\p{javaJavaIdentifierPart}*)\"");
     /** What Artemis reads as "nothing special", to tell a queue's filter that was quoted here from one that came so. */
     private static final String MARK = "no_hyphenated_props:";
 
     /** Comparisons with the delivery mode, by its name in JMS or in Artemis; other texts are passed over. */
     private static final Pattern MODE = Pattern.compile(
-            "\\b(?:JMSDeliveryMode|AMQDurable)\\s*(=|<>)\\s*'(NON_)?(?:PERSISTENT|DURABLE)'" + "|'(?:[^']|'')*'");
+            "\\b(?:JMSDeliveryMode|AMQDurable)\\s*(=|<>)\\s*'(NON_)?(?:PERSISTENT|DURABLE)'" + "|'[^']*+'");
 
     private Selectors() {}
 

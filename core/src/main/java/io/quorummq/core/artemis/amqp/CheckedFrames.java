@@ -1,0 +1,44 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.amqp;
+
+import io.quorummq.core.artemis.decode.AmqpEncoding;
+import io.quorummq.core.artemis.decode.UnsafeEncodingException;
+import io.quorummq.core.artemis.part.PrivateField;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteBuffer;
+import org.apache.qpid.proton.codec.DecodeException;
+import org.apache.qpid.proton.codec.DecoderImpl;
+import org.apache.qpid.proton.engine.Transport;
+import org.apache.qpid.proton.engine.impl.TransportImpl;
+import org.jspecify.annotations.Nullable;
+
+/** Checks each frame of a connection before Proton decodes it. An unsafe frame closes the connection. */
+final class CheckedFrames extends DecoderImpl {
+    private static final VarHandle DECODER = PrivateField.of(TransportImpl.class, "_decoder", DecoderImpl.class);
+
+    private final DecoderImpl decoder;
+
+    private CheckedFrames(DecoderImpl decoder) {
+        this.decoder = decoder;
+    }
+
+    /** To be called before the first byte is read, which is when the transport gives its decoder to the frame parser. */
+    static void install(Transport transport) {
+        DECODER.set((TransportImpl) transport, new CheckedFrames((DecoderImpl) DECODER.get((TransportImpl) transport)));
+    }
+
+    @Override
+    public void setByteBuffer(@Nullable ByteBuffer frame) {
+        decoder.setByteBuffer(frame);
+    }
+
+    @Override
+    public Object readObject() {
+        try {
+            AmqpEncoding.checkFrame(decoder.getBuffer());
+        } catch (UnsafeEncodingException e) {
+            throw new DecodeException(e.getMessage());
+        }
+        return decoder.readObject();
+    }
+}

@@ -39,6 +39,7 @@ import io.quorummq.core.artemis.send.FederatedMessages;
 import io.quorummq.core.artemis.send.MemoryAlarmRule;
 import io.quorummq.core.artemis.send.SendLimits;
 import io.quorummq.core.artemis.send.SenderRules;
+import io.quorummq.core.artemis.state.ClientStateLimits;
 import io.quorummq.core.artemis.storage.Storage;
 import io.quorummq.core.artemis.tenant.TenantEngine;
 import io.quorummq.core.artemis.topic.TopicEngine;
@@ -135,6 +136,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
                 new HalfEngine(server, context, sendLimits, server.answers()),
                 new ManagementEngine(
                         server, context, new CallerPermissions(server, security), sendLimits, System::nanoTime),
+                new ClientStateLimits(server, context.budget()),
                 new AgeScan(server, queues, settings.ageScan()));
     }
 

@@ -94,6 +94,12 @@ final class EnginePolicy extends PrimaryOnlyPolicy {
                     addresses.forEach(address -> repeatedSends.load(postOffice, address.getName()));
                 }
 
+                @Override
+                public void handleDuplicateIds(Map<SimpleString, List<Pair<byte[], Long>>> ids) throws Exception {
+                    ids.keySet().forEach(address -> repeatedSends.load(postOffice, address));
+                    super.handleDuplicateIds(ids);
+                }
+
                 /** Artemis would take for due what is due by this machine's clock; the gate decides, by the cluster's. */
                 @Override
                 public void handleAddMessage(Map<Long, Map<Long, AddMessageRecord>> messagesOfQueues) throws Exception {

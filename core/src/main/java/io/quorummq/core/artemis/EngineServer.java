@@ -77,7 +77,7 @@ final class EngineServer extends SessionServer {
     private final EngineThreads threads = new EngineThreads(this);
     private final OpenWireClients openWireClients;
 
-    private final RepeatedSends repeatedSends = new RepeatedSends(this, answers);
+    private final RepeatedSends repeatedSends;
     private final RequestIds requestIds = new RequestIds();
     private final ReturningConsumers returning;
     private final LargeConversions conversions;
@@ -96,6 +96,7 @@ final class EngineServer extends SessionServer {
         this.returning = new ReturningConsumers(this, security::tenantOf);
         this.security = security;
         this.context = context;
+        this.repeatedSends = new RepeatedSends(this, answers, context.budget(), context.clock());
         this.conversions = new LargeConversions(new BodySize(context.budget()).convertedBytesMax(), BodySize::of);
         this.lookup = new QueueLookup(this, context.queues());
         this.unreadable = new UnreadableMessages(this, context.clock());

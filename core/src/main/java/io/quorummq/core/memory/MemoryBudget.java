@@ -30,6 +30,8 @@ public record MemoryBudget(long heapBytes) {
         QUEUES(18),
         /** Client connections with their sessions, producers and consumers. */
         CONNECTIONS(14),
+        /** Message groups, idle MQTT sessions, and what is cached for the address names that clients use. */
+        CLIENT_STATE(3),
         /** The ids by which duplicate messages are detected. */
         DUPLICATE_IDS(4);
 

@@ -2,12 +2,14 @@
 package io.quorummq.core.artemis.amqp;
 
 import io.quorummq.core.artemis.decode.AmqpEncoding;
+import io.quorummq.core.artemis.decode.SymbolCache;
 import io.quorummq.core.artemis.decode.UnsafeEncodingException;
 import io.quorummq.core.artemis.part.PrivateField;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import org.apache.qpid.proton.codec.DecodeException;
 import org.apache.qpid.proton.codec.DecoderImpl;
+import org.apache.qpid.proton.codec.EncoderImpl;
 import org.apache.qpid.proton.engine.Transport;
 import org.apache.qpid.proton.engine.impl.TransportImpl;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 /** Checks each frame of a connection before Proton decodes it. An unsafe frame closes the connection. */
 final class CheckedFrames extends DecoderImpl {
     private static final VarHandle DECODER = PrivateField.of(TransportImpl.class, "_decoder", DecoderImpl.class);
+    private static final VarHandle ENCODER = PrivateField.of(TransportImpl.class, "_encoder", EncoderImpl.class);
 
     private final DecoderImpl decoder;
 
@@ -24,6 +27,8 @@ final class CheckedFrames extends DecoderImpl {
 
     /** To be called before the first byte is read, which is when the transport gives its decoder to the frame parser. */
     static void install(Transport transport) {
+        SymbolCache.install((EncoderImpl) ENCODER.get((TransportImpl) transport));
+        SymbolCache.limit();
         DECODER.set((TransportImpl) transport, new CheckedFrames((DecoderImpl) DECODER.get((TransportImpl) transport)));
     }
 

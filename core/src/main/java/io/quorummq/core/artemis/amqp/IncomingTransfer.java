@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.amqp;
 
 import io.quorummq.core.artemis.decode.AmqpEncoding;
+import io.quorummq.core.artemis.decode.SymbolCache;
 import io.quorummq.core.artemis.decode.UnsafeEncodingException;
 import io.quorummq.core.artemis.decode.UnsafeMessages;
 import io.quorummq.core.artemis.part.PrivateField;
@@ -41,6 +42,7 @@ final class IncomingTransfer {
         if (!(selected instanceof AMQPMessageReader || selected instanceof AMQPLargeMessageReader)) {
             return selected;
         }
+        SymbolCache.limit();
         try {
             if (AmqpEncoding.checkHead(received(delivery)) || !delivery.isPartial()) {
                 return selected;

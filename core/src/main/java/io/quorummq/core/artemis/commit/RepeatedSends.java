@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.commit;
 
+import io.quorummq.core.memory.MemoryBudget;
+import io.quorummq.core.memory.MemoryBudget.Share;
+import java.time.InstantSource;
 import java.util.concurrent.ConcurrentMap;
 import org.apache.activemq.artemis.api.core.ActiveMQDuplicateIdException;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
@@ -28,9 +31,11 @@ import org.jspecify.annotations.Nullable;
 public final class RepeatedSends implements ActiveMQServerMessagePlugin, ActiveMQServerQueuePlugin {
     private final ActiveMQServer server;
     private final HeldAnswers answers;
+    private final DuplicateIdMemory memory;
     private final PendingIds pending = new PendingIds();
 
-    public RepeatedSends(ActiveMQServer server, HeldAnswers answers) {
+    public RepeatedSends(ActiveMQServer server, HeldAnswers answers, MemoryBudget budget, InstantSource clock) {
+        this.memory = new DuplicateIdMemory(budget.bytes(Share.DUPLICATE_IDS), clock);
         this.server = server;
         this.answers = answers;
     }
@@ -40,9 +45,13 @@ public final class RepeatedSends implements ActiveMQServerMessagePlugin, ActiveM
         return tracked(server.getPostOffice(), address);
     }
 
-    /** To be called for each address that is loaded, before its messages are. */
+    /** To be called for each address that is loaded, before its messages are, and for each name that has stored ids. */
     public void load(PostOffice postOffice, SimpleString address) {
-        tracked(postOffice, address);
+        if (address.startsWith(PostOfficeImpl.BRIDGE_CACHE_STR) && postOffice.getAddressInfo(address) == null) {
+            all(postOffice).computeIfAbsent(address, this::window);
+        } else {
+            tracked(postOffice, address);
+        }
     }
 
     private TrackedIds tracked(PostOffice postOffice, SimpleString address) {
@@ -67,8 +76,8 @@ public final class RepeatedSends implements ActiveMQServerMessagePlugin, ActiveM
                 .getMatch(address.toString())
                 .getIDCacheSize();
         var size = own == null ? configuration.getIDCacheSize() : own;
-        return configuration.isPersistIDCache()
-                ? DuplicateIDCaches.persistent(address, size, server.getStorageManager())
+        return configuration.isPersistIDCache() && size > 0
+                ? new DuplicateIdWindow(address, size, server.getStorageManager(), memory)
                 : DuplicateIDCaches.inMemory(address, size);
     }
 
@@ -101,6 +110,9 @@ public final class RepeatedSends implements ActiveMQServerMessagePlugin, ActiveM
                 && !(all(server.getPostOffice()).get(address) instanceof TrackedIds)
                 && message.getDuplicateIDBytes() != null) {
             ids(address);
+        }
+        if (address != null && message.getExtraBytesProperty(Message.HDR_BRIDGE_DUPLICATE_ID) != null) {
+            load(server.getPostOffice(), PostOfficeImpl.BRIDGE_CACHE_STR.concat(address));
         }
     }
 
@@ -148,6 +160,12 @@ public final class RepeatedSends implements ActiveMQServerMessagePlugin, ActiveM
             TrackedIds.rollBackRouted();
         } catch (Exception e) {
             failure.addSuppressed(e);
+        }
+        var address = message.getAddressSimpleString();
+        if (address != null && server.getAddressInfo(address) == null) {
+            // otherwise every name to which a send was rejected would stay in memory
+            all(server.getPostOffice())
+                    .computeIfPresent(address, (same, ids) -> ids.getMap().isEmpty() ? null : ids);
         }
     }
 

@@ -21,7 +21,7 @@ final class TrackedIds implements DuplicateIDCache {
 
     /**
      * @param made the window that Artemis has made already, if it has
-     * @param maker makes it when it is needed: it takes memory for all the ids that it will ever have
+     * @param maker makes it when it is needed
      */
     TrackedIds(
             SimpleString address,

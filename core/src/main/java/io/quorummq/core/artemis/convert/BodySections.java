@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.convert;
 
 import io.quorummq.core.artemis.decode.AmqpEncoding;
+import io.quorummq.core.artemis.decode.SymbolCache;
 import io.quorummq.core.artemis.decode.UnsafeEncodingException;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,6 +50,7 @@ public final class BodySections {
     }
 
     private static List<Section> decoded(ReadableBuffer encoded, boolean withFooter) {
+        SymbolCache.limit();
         AmqpEncoding.skipHead(encoded);
         AmqpEncoding.checkBody(encoded);
         var decoder = TLSEncode.getDecoder();

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.convert;
 
+import io.quorummq.core.artemis.decode.SymbolCache;
 import java.util.function.Predicate;
 import org.apache.activemq.artemis.api.core.ICoreMessage;
 import org.apache.activemq.artemis.api.core.Message;
@@ -52,6 +53,7 @@ public final class ConvertingCallback implements SessionCallback {
         if (browserEnds.keeps(consumer, ref)) {
             return 0;
         }
+        SymbolCache.limit(); // the threads that deliver also decode what they read from pages
         var stored = ref.getMessage();
         return stored instanceof AMQPMessage && session instanceof AMQPSessionCallback
                 ? send(ref, stored, consumer, deliveryCount)

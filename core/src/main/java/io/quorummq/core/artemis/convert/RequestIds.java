@@ -26,6 +26,9 @@ public final class RequestIds implements ActiveMQServerMessagePlugin {
     /** Some hundred bytes each. */
     private static final int REMEMBERED_MAX = 50_000;
 
+    /** A client chooses its ids, so their length needs a limit too. */
+    private static final int ID_CHARACTERS_MAX = 256;
+
     private static final String PREFIX = "ID:";
     private static final SimpleString CLASSIC_ID = SimpleString.of("__HDR_MESSAGE_ID");
     /** Stands between the id of the node and the number of the message, in what a client of ActiveMQ Classic is shown. */
@@ -52,7 +55,7 @@ public final class RequestIds implements ActiveMQServerMessagePlugin {
                 UUIDGenerator.getInstance().fromJavaUUID(unique).asBytes());
         converted.setUserID(shown);
         if (isRequest) {
-            senders.put(PREFIX + shown, id);
+            remember(PREFIX + shown, id);
         }
     }
 
@@ -61,7 +64,13 @@ public final class RequestIds implements ActiveMQServerMessagePlugin {
         if (isRequest(message) && message.getUserID() != null && !message.containsProperty(CLASSIC_ID)) {
             var id = message.getMessageID();
             var shown = NUMBERED + id / Integer.MAX_VALUE + ":" + id % Integer.MAX_VALUE;
-            senders.put(shown, PREFIX + message.getUserID());
+            remember(shown, PREFIX + message.getUserID());
+        }
+    }
+
+    private void remember(String shown, String sent) {
+        if (sent.length() <= ID_CHARACTERS_MAX) {
+            senders.put(shown, sent);
         }
     }
 
@@ -74,7 +83,7 @@ public final class RequestIds implements ActiveMQServerMessagePlugin {
     public void beforeSend(
             ServerSession session, Transaction tx, Message message, boolean direct, boolean noAutoCreateQueue) {
         if (message instanceof ICoreMessage && isRequest(message) && message.containsProperty(CLASSIC_ID)) {
-            senders.put(PREFIX + message.getUserID(), message.getStringProperty(CLASSIC_ID));
+            remember(PREFIX + message.getUserID(), message.getStringProperty(CLASSIC_ID));
         }
         // the head of a large AMQP message is stored already
         if ((message instanceof ICoreMessage || !message.isLargeMessage())

@@ -20,6 +20,9 @@ public final class AmqpEncoding {
     private static final int BODY_DEPTH_MAX = 1_000;
     private static final int BODY_VALUES_MAX = 500_000;
 
+    /** Symbols are cached: see {@link SymbolCache}. */
+    private static final int SYMBOL_BYTES_MAX = 1024;
+
     private static final long DATA = 0x75;
     private static final long AMQP_VALUE = 0x77;
     private static final Set<String> BODY_NAMES =
@@ -166,11 +169,19 @@ public final class AmqpEncoding {
         switch (category) {
             case 0x4 -> {}
             case 0x5, 0x6, 0x7, 0x8, 0x9 -> skip(1L << (category - 0x5));
-            case 0xa, 0xb -> skip(number(category));
+            case 0xa, 0xb -> variable(code, number(category));
             case 0xc, 0xd -> compound(code, count(category), deeper(depth));
             case 0xe, 0xf -> elements(count(category), deeper(depth));
             default -> throw new BufferUnderflowException();
         }
+    }
+
+    private void variable(byte code, long bytes) {
+        if (code == EncodingCodes.SYM32 && bytes > SYMBOL_BYTES_MAX) {
+            throw new UnsafeEncodingException(
+                    "a symbol in " + part + " has " + bytes + " bytes; allowed: up to " + SYMBOL_BYTES_MAX);
+        }
+        skip(bytes);
     }
 
     private void compound(byte code, long count, int depth) {

@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.part;
 
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.lang.reflect.Field;
 
 /** A field of a library for which it offers no other way; a version that lacks it is noticed when the class that needs it is loaded. */
 public final class PrivateField {
@@ -14,5 +15,29 @@ public final class PrivateField {
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException(owner.getName() + " has no field " + name, e);
         }
+    }
+
+    /** The value of a static field. */
+    public static Object ofStatic(Class<?> owner, String name) {
+        try {
+            return accessible(owner, name).get(null);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException(owner.getName() + " has no field " + name, e);
+        }
+    }
+
+    /** Sets a final field of an object that no other thread uses yet. */
+    public static void replace(Class<?> owner, String name, Object target, Object value) {
+        try {
+            accessible(owner, name).set(target, value);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException(owner.getName() + " has no field " + name, e);
+        }
+    }
+
+    private static Field accessible(Class<?> owner, String name) throws NoSuchFieldException {
+        var field = owner.getDeclaredField(name);
+        field.setAccessible(true);
+        return field;
     }
 }

@@ -1,13 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.rewind;
 
+import io.quorummq.core.artemis.paging.ForwardingPageSubscription;
 import org.apache.activemq.artemis.core.paging.cursor.PageIterator;
 import org.apache.activemq.artemis.core.paging.cursor.PageSubscription;
 import org.apache.activemq.artemis.core.paging.cursor.PagedReference;
 import org.jspecify.annotations.Nullable;
 
 /** The pages of a queue, whose reader can be sent back to their beginning. Artemis' queue asks for one reader, and keeps it. */
-public final class SeekablePages extends SameSubscription {
+public final class SeekablePages extends ForwardingPageSubscription {
     private final PageSubscription pages;
     private @Nullable Reader reader;
 

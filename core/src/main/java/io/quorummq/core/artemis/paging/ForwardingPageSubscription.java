@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-package io.quorummq.core.artemis.rewind;
+package io.quorummq.core.artemis.paging;
 
 import java.util.function.Consumer;
 import org.apache.activemq.artemis.core.paging.PagedMessage;
@@ -14,11 +14,11 @@ import org.apache.activemq.artemis.core.paging.impl.Page;
 import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 
-/** Hands every call on, but for the one that makes the queue's reader. */
-abstract class SameSubscription implements PageSubscription {
+/** Forwards every call to another subscription, except the one that creates the iterator of the queue. */
+public abstract class ForwardingPageSubscription implements PageSubscription {
     private final PageSubscription pages;
 
-    SameSubscription(PageSubscription pages) {
+    protected ForwardingPageSubscription(PageSubscription pages) {
         this.pages = pages;
     }
 

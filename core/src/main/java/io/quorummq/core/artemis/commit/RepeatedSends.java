@@ -4,6 +4,7 @@ package io.quorummq.core.artemis.commit;
 import io.quorummq.core.memory.MemoryBudget;
 import io.quorummq.core.memory.MemoryBudget.Share;
 import java.time.InstantSource;
+import org.apache.activemq.artemis.core.server.RoutingContext;
 import java.util.concurrent.ConcurrentMap;
 import org.apache.activemq.artemis.api.core.ActiveMQDuplicateIdException;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
@@ -29,6 +30,8 @@ import org.jspecify.annotations.Nullable;
  * the first copy may be neither durable nor stored at all.
  */
 public final class RepeatedSends implements ActiveMQServerMessagePlugin, ActiveMQServerQueuePlugin {
+    private static final Object HAS_ID = new Object();
+
     private final ActiveMQServer server;
     private final HeldAnswers answers;
     private final DuplicateIdMemory memory;
@@ -116,6 +119,17 @@ public final class RepeatedSends implements ActiveMQServerMessagePlugin, ActiveM
         }
     }
 
+    /**
+     * Notes whether a message in a transaction has an id, which must not be searched for once the message is routed: the search moves
+     * the position of an AMQP message's buffer while another thread may be copying that buffer to a page.
+     */
+    @Override
+    public void beforeMessageRoute(Message message, RoutingContext context, boolean direct, boolean rejectDuplicates) {
+        if (context.getTransaction() != null && message.getDuplicateIDBytes() != null) {
+            message.setUserContext(HAS_ID, true);
+        }
+    }
+
     /** @param tx none for a send of its own, whatever the session acknowledges in */
     @Override
     public void afterSend(
@@ -127,7 +141,7 @@ public final class RepeatedSends implements ActiveMQServerMessagePlugin, ActiveM
             RoutingStatus result)
             throws ActiveMQException {
         var isRepeated = result == RoutingStatus.DUPLICATED_ID;
-        if (tx == null && !isRepeated) {
+        if (!isRepeated && (tx == null || message.getUserContext(HAS_ID) == null)) {
             return;
         }
         var address = message.getAddressSimpleString();

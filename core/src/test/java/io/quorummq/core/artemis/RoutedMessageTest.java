@@ -1,0 +1,40 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis;
+
+import org.apache.activemq.artemis.core.postoffice.RoutingStatus;
+import org.apache.activemq.artemis.core.server.impl.RoutingContextImpl;
+import org.junit.jupiter.api.io.TempDir;
+import org.apache.activemq.artemis.core.transaction.impl.TransactionImpl;
+import java.nio.file.Path;
+import org.apache.activemq.artemis.core.message.impl.CoreMessage;
+import org.junit.jupiter.api.Test;
+import java.util.concurrent.atomic.AtomicInteger;
+import static org.assertj.core.api.Assertions.assertThat;
+
+
+/** Once a message is routed, another thread may be writing it to a page. */
+final class RoutedMessageTest {
+    /** The search moves the position of an AMQP message's buffer, so the page would get shifted bytes. */
+    @Test
+    void aTransactedMessageIsNotSearchedForADuplicateIdAfterItIsRouted(@TempDir Path home) throws Exception {
+        try (var engine = TestEngine.paging(home)) {
+            var server = engine.engine().server();
+            var searches = new AtomicInteger();
+            var message = new CoreMessage(1, 100) {
+                @Override
+                public Object getDuplicateProperty() {
+                    searches.incrementAndGet();
+                    return super.getDuplicateProperty();
+                }
+            };
+            message.setAddress("orders");
+            var tx = new TransactionImpl(server.getStorageManager());
+            server.repeatedSends().beforeMessageRoute(message, new RoutingContextImpl(tx), false, false);
+            searches.set(0);
+
+            server.repeatedSends().afterSend(null, tx, message, false, false, RoutingStatus.OK);
+
+            assertThat(searches).hasValue(0);
+        }
+    }
+}

@@ -114,6 +114,7 @@
                 <include>io/quorummq/core/artemis/LeaseTest.java</include>
                 <include>io/quorummq/core/artemis/MoveTest.java</include>
                 <include>io/quorummq/core/artemis/NewQueueTest.java</include>
+                <include>io/quorummq/core/artemis/PagingBudgetTest.java</include>
                 <include>io/quorummq/core/artemis/RestartTest.java</include>
                 <include>io/quorummq/core/artemis/RewindModelTest.java</include>
                 <include>io/quorummq/core/artemis/RewindTest.java</include>

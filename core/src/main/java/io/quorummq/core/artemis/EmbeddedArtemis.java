@@ -13,7 +13,6 @@ import io.quorummq.core.artemis.catalog.SharedAddresses;
 import io.quorummq.core.artemis.catalog.Spellings;
 import io.quorummq.core.artemis.consumer.BrowserRules;
 import io.quorummq.core.artemis.consumer.Refusals;
-import io.quorummq.core.artemis.deadletter.PagedDeadLetters;
 import io.quorummq.core.artemis.decode.UnsafeMessages;
 import io.quorummq.core.artemis.delay.DelayEngine;
 import io.quorummq.core.artemis.flow.IncomingFlow;
@@ -40,6 +39,7 @@ import io.quorummq.core.artemis.send.MemoryAlarmRule;
 import io.quorummq.core.artemis.send.SendLimits;
 import io.quorummq.core.artemis.send.SenderRules;
 import io.quorummq.core.artemis.state.ClientStateLimits;
+import io.quorummq.core.artemis.storage.PageTransactionCleaner;
 import io.quorummq.core.artemis.storage.Storage;
 import io.quorummq.core.artemis.tenant.TenantEngine;
 import io.quorummq.core.artemis.topic.TopicEngine;
@@ -132,7 +132,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
                 new DelayEngine(server, new DelayTargets(context), settings.delayedBytesMax(), context.clock()),
                 topics,
                 new PushQueues(server, context, settings.pushedBytesMax(), settings.ageScan()),
-                new PagedDeadLetters(server),
+                new PageTransactionCleaner(server, context.budget()),
                 new HalfEngine(server, context, sendLimits, server.answers()),
                 new ManagementEngine(
                         server, context, new CallerPermissions(server, security), sendLimits, System::nanoTime),

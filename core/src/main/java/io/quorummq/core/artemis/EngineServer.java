@@ -19,6 +19,7 @@ import io.quorummq.core.artemis.convert.LargeConversions;
 import io.quorummq.core.artemis.convert.RequestIds;
 import io.quorummq.core.artemis.limit.LimitEngine;
 import io.quorummq.core.artemis.message.BodySize;
+import io.quorummq.core.artemis.paging.PagingMemory;
 import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.queue.GateQueueFactory;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
@@ -68,6 +69,7 @@ final class EngineServer extends SessionServer {
 
     private final Storage storage;
     private final EngineContext context;
+    private final PagingMemory paging;
     private final UnreadableMessages unreadable;
     private final HeldAnswers answers = new HeldAnswers(this);
     private final XaBranches branches = new XaBranches();
@@ -98,6 +100,7 @@ final class EngineServer extends SessionServer {
         this.context = context;
         this.repeatedSends = new RepeatedSends(this, answers, context.budget(), context.clock());
         this.conversions = new LargeConversions(new BodySize(context.budget()).convertedBytesMax(), BodySize::of);
+        this.paging = new PagingMemory(context.budget(), this::getScheduledPool);
         this.lookup = new QueueLookup(this, context.queues());
         this.unreadable = new UnreadableMessages(this, context.clock());
         setHAPolicy(new EnginePolicy(context, repeatedSends));
@@ -183,7 +186,8 @@ final class EngineServer extends SessionServer {
     /** Also the moment to put our queues in place of Artemis': its {@code PostOffice}, made next, takes the factory. */
     @Override
     public PagingManager createPagingManager() throws Exception {
-        replaceQueueFactory(new GateQueueFactory(this, context, branches));
+        replaceQueueFactory(new GateQueueFactory(this, context, branches, paging));
+        paging.limitGlobalSize(getConfiguration());
         return super.createPagingManager();
     }
 
@@ -320,6 +324,10 @@ final class EngineServer extends SessionServer {
         return openWireClients;
     }
 
+    PagingMemory paging() {
+        return paging;
+    }
+
     XaOwners owners() {
         return owners;
     }
@@ -342,6 +350,6 @@ final class EngineServer extends SessionServer {
     }
 
     private Storage.Engine engine() {
-        return new Storage.Engine(this, pageExecutorFactory, ioCriticalErrorListener);
+        return new Storage.Engine(this, pageExecutorFactory, ioCriticalErrorListener, paging);
     }
 }

@@ -15,6 +15,9 @@ final class UsualSettings {
     private static final int JOURNAL_POOL_FILES = 2;
     private static final int JOURNAL_COMPACT_MIN_FILES = 5;
 
+    /** The buffer grows as needed. Artemis' default of 8,192 takes 32 KB, more than all the rest of a queue. */
+    private static final int QUEUE_BUFFER_MESSAGES = 64;
+
     private UsualSettings() {}
 
     /** Before the file is read, which goes on from these; a share of the disk that it allows counts when it names no bytes. */
@@ -37,6 +40,9 @@ final class UsualSettings {
                         artemis.getWildcardConfiguration().getAnyWordsString(), match -> new AddressSettings());
         if (all.getDiskFullMessagePolicy() == null) {
             all.setDiskFullMessagePolicy(DiskFullMessagePolicy.FAIL);
+        }
+        if (all.getInitialQueueBufferSize() == null) {
+            all.setInitialQueueBufferSize(QUEUE_BUFFER_MESSAGES);
         }
     }
 }

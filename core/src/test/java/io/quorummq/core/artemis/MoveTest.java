@@ -13,6 +13,7 @@ import io.quorummq.core.management.Move;
 import io.quorummq.core.management.Move.Kind;
 import io.quorummq.core.management.Move.State;
 import io.quorummq.core.management.Selection;
+import io.quorummq.core.memory.MemoryBudget;
 import io.quorummq.core.message.Delivery;
 import io.quorummq.core.queue.QueueAttributes;
 import jakarta.jms.JMSException;
@@ -21,6 +22,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 import javax.transaction.xa.XAResource;
@@ -195,7 +197,11 @@ final class MoveTest {
     }
 
     @Test
-    void deadLettersOnPagesKeepNoTransactionInMemoryAndComeAllTheSame() throws JMSException {
+    void deadLettersOnPagesKeepNoTransactionInMemoryAndComeAllTheSame(@TempDir Path other) throws JMSException {
+        engine.close();
+        // with room for the records of 200 transactions
+        engine = TestEngine.with(other, SMALL, EngineSettings.of(Map.of(), new MemoryBudget(6_000_000)));
+        engine.create();
         fill("orders", 500);
         refuse("orders", 500);
 

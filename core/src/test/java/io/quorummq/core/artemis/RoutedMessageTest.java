@@ -1,16 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis;
 
-import org.apache.activemq.artemis.core.postoffice.RoutingStatus;
-import org.apache.activemq.artemis.core.server.impl.RoutingContextImpl;
-import org.junit.jupiter.api.io.TempDir;
-import org.apache.activemq.artemis.core.transaction.impl.TransactionImpl;
-import java.nio.file.Path;
-import org.apache.activemq.artemis.core.message.impl.CoreMessage;
-import org.junit.jupiter.api.Test;
-import java.util.concurrent.atomic.AtomicInteger;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.activemq.artemis.core.message.impl.CoreMessage;
+import org.apache.activemq.artemis.core.postoffice.RoutingStatus;
+import org.apache.activemq.artemis.core.server.impl.RoutingContextImpl;
+import org.apache.activemq.artemis.core.transaction.impl.TransactionImpl;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Once a message is routed, another thread may be writing it to a page. */
 final class RoutedMessageTest {

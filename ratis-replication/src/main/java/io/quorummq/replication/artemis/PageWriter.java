@@ -4,6 +4,7 @@ package io.quorummq.replication.artemis;
 import io.quorummq.replication.artemis.PageAnswers.Answer;
 import io.quorummq.replication.leadership.FencedException;
 import io.quorummq.replication.leadership.LogCallback;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -42,6 +43,7 @@ final class PageWriter extends PageTimedWriter {
     /** Of one address. One is slower; four were measured to be no faster, with smaller batches and more wake-ups. */
     static final int BATCHES_IN_FLIGHT_MAX = 2;
 
+    private static final Duration BACKLOG_WAIT_MAX = Duration.ofSeconds(1);
     private static final long LAST_COMMIT_SECONDS_MAX = 20;
 
     private final StorageManager storage;
@@ -70,6 +72,9 @@ final class PageWriter extends PageTimedWriter {
 
         /** Who waits for what is written, over all addresses. */
         PageAnswers answers();
+
+        /** The uncommitted writes of all addresses. */
+        PageWriteBacklog backlog();
 
         /** What is written from now on is one batch more. */
         void beginBatch();
@@ -152,6 +157,7 @@ final class PageWriter extends PageTimedWriter {
             if (!isStarted()) {
                 return false;
             }
+            pages.backlog().add(taken);
             gathered.add(new Write(context, pages.answers().expect(context), message, tx, taken));
             book();
             return true;
@@ -164,6 +170,27 @@ final class PageWriter extends PageTimedWriter {
     public void flowControl(int needed) {
         if (needed > 0) {
             credits.acquireUninterruptibly(needed);
+            if (pages.backlog().isFull()) {
+                awaitOwnWrites();
+            }
+        }
+    }
+
+    /**
+     * While all addresses together have too much pending, a producer waits for the writes of its own address. The wait is limited,
+     * because the caller may be the thread that has to perform them, for example when it dead-letters a message.
+     */
+    private void awaitOwnWrites() {
+        var nanosLeft = BACKLOG_WAIT_MAX.toNanos();
+        lock.lock();
+        try {
+            while (nanosLeft > 0 && hasPendingIO() && pages.backlog().isFull()) {
+                nanosLeft = changed.awaitNanos(nanosLeft);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } finally {
+            lock.unlock();
         }
     }
 
@@ -309,6 +336,7 @@ final class PageWriter extends PageTimedWriter {
             returned += write.credits();
         }
         credits.release(returned);
+        pages.backlog().add(-returned);
         lock.lock();
         try {
             batchesInFlight--;

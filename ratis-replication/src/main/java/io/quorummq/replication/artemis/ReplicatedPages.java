@@ -4,6 +4,7 @@ package io.quorummq.replication.artemis;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorummq.core.artemis.storage.Storage;
+import io.quorummq.core.memory.MemoryBudget.Share;
 import io.quorummq.replication.artemis.ReplicatedFiles.Writing;
 import io.quorummq.replication.leadership.LeaderFile;
 import io.quorummq.replication.store.FileName;
@@ -37,6 +38,7 @@ final class ReplicatedPages extends PagingStoreFactoryNIO {
     private final Storage.Engine engine;
     private final FencingErrorListener errors;
     private final PageAnswers answers = new PageAnswers();
+    private final PageWriteBacklog backlog;
 
     ReplicatedPages(Storage.Engine engine, FencingErrorListener errors) {
         super(
@@ -50,6 +52,11 @@ final class ReplicatedPages extends PagingStoreFactoryNIO {
                 engine.server().getConfiguration()::isPurgePageFolders);
         this.engine = engine;
         this.errors = errors;
+        this.backlog = new PageWriteBacklog(engine.paging().budget().bytes(Share.PAGE_WRITES));
+    }
+
+    PageWriteBacklog backlog() {
+        return backlog;
     }
 
     @Override

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class ReplicatedPagingStore extends EnginePagingStore implements PageWriter.Pages {
     private final LeaderFiles files;
     private final PageAnswers answers;
+    private final PageWriteBacklog backlog;
     private final PageCommits commits = new PageCommits(getExecutor());
 
     ReplicatedPagingStore(
@@ -33,6 +34,7 @@ final class ReplicatedPagingStore extends EnginePagingStore implements PageWrite
         super(engine, factory, address, settings, directory, executor, true);
         this.files = files;
         this.answers = answers;
+        this.backlog = factory.backlog();
     }
 
     @Override
@@ -43,6 +45,11 @@ final class ReplicatedPagingStore extends EnginePagingStore implements PageWrite
     @Override
     public PageAnswers answers() {
         return answers;
+    }
+
+    @Override
+    public PageWriteBacklog backlog() {
+        return backlog;
     }
 
     @Override

@@ -3,11 +3,13 @@ package io.quorummq.replication.artemis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.quorummq.replication.leadership.FencedException;
 import io.quorummq.replication.leadership.HeldLog;
 import io.quorummq.replication.leadership.LogCallback;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.concurrent.Executors;
@@ -122,6 +124,22 @@ final class PageWriterTest {
     }
 
     @Test
+    @Timeout(20)
+    void aProducerWaitsForItsWriteWhileAllAddressesTogetherHaveTooMuchPending() throws Exception {
+        pages.backlog.add(CREDIT_BYTES);
+        var producer = new Thread(() -> send("a", 1, null));
+
+        producer.start();
+        await().pollInterval(Duration.ofMillis(1)).until(() -> producer.getState() == Thread.State.TIMED_WAITING);
+        runPageThread();
+        pages.commit();
+        producer.join();
+
+        assertThat(heard).containsExactly("a stored");
+        assertThat(pages.backlog.isFull()).isFalse();
+    }
+
+    @Test
     void aTransactionMayCommitWhenItsPagesAreWritten() {
         var tx = new ObservedTransaction(storage);
         send("a", 1, tx);
@@ -194,6 +212,7 @@ final class PageWriterTest {
         final ArrayList<Long> written = new ArrayList<>();
         final ArrayDeque<LogCallback> callbacks = new ArrayDeque<>();
         private final PageAnswers answers = new PageAnswers();
+        final PageWriteBacklog backlog = new PageWriteBacklog(CREDIT_BYTES);
         int seen;
         boolean broken;
 
@@ -208,6 +227,11 @@ final class PageWriterTest {
         @Override
         public PageAnswers answers() {
             return answers;
+        }
+
+        @Override
+        public PageWriteBacklog backlog() {
+            return backlog;
         }
 
         @Override

@@ -39,7 +39,6 @@ final class DelayScheduler implements AutoCloseable {
     private static final long PAUSE_MILLIS_MAX = 1000;
 
     private static final long PAUSE_MILLIS = 50;
-    private static final long TRIM_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long CLOSE_SECONDS_MAX = 10;
 
     private final Buckets buckets;
@@ -47,7 +46,6 @@ final class DelayScheduler implements AutoCloseable {
     private final DeliveryPlanner planner;
     private final Mover mover;
     private final long memoryBytes;
-    private final LivePages livePages;
     private final InstantSource clock;
     private final ScheduledThreadPoolExecutor thread =
             new ScheduledThreadPoolExecutor(1, new DaemonThreads("quorummq-delays"));
@@ -61,7 +59,6 @@ final class DelayScheduler implements AutoCloseable {
     private final Deque<Cascade> cascades = new ArrayDeque<>();
 
     private @Nullable ScheduledFuture<?> next;
-    private long lastTrim = System.nanoTime();
     private volatile boolean started;
     private volatile boolean woken;
     private volatile boolean ended;
@@ -83,7 +80,6 @@ final class DelayScheduler implements AutoCloseable {
         this.planner = planner;
         this.mover = mover;
         this.memoryBytes = memoryBytes;
-        this.livePages = new LivePages(buckets, memoryBytes / 4);
         this.clock = clock;
         thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
         thread.setRemoveOnCancelPolicy(true);
@@ -212,7 +208,6 @@ final class DelayScheduler implements AutoCloseable {
         var moreToRead = open.read();
         moreIsDue |= open.moveDue();
         var moreToDo = stepOfLongWork();
-        trimLivePages();
         counts.patrol(bucket -> open.contains(bucket) || cascading.contains(bucket));
         firstDue = open.firstDue();
         if (moreIsDue || moreToRead || moreToDo) {
@@ -296,13 +291,6 @@ final class DelayScheduler implements AutoCloseable {
             cascade(queue, census);
         }
         return true;
-    }
-
-    private void trimLivePages() {
-        if (System.nanoTime() - lastTrim > TRIM_NANOS) {
-            livePages.trim();
-            lastTrim = System.nanoTime();
-        }
     }
 
     /** Drops the messages, wherever they are in memory: another deals with them, and what is taken twice is counted twice. */

@@ -5,8 +5,10 @@ import io.quorummq.core.artemis.commit.XaBranches;
 import io.quorummq.core.artemis.delay.BucketQueue;
 import io.quorummq.core.artemis.delay.Buckets;
 import io.quorummq.core.artemis.delay.DelayEngine;
+import io.quorummq.core.artemis.paging.PagingMemory;
 import io.quorummq.core.artemis.part.InternalQueues;
 import io.quorummq.core.delay.Wheel;
+import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.filter.Filter;
@@ -14,6 +16,7 @@ import org.apache.activemq.artemis.core.paging.PagingManager;
 import org.apache.activemq.artemis.core.paging.cursor.PageSubscription;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.Queue;
+import org.apache.activemq.artemis.core.server.impl.LastValueQueue;
 import org.apache.activemq.artemis.core.server.impl.QueueFactoryImpl;
 import org.jspecify.annotations.Nullable;
 
@@ -24,8 +27,9 @@ import org.jspecify.annotations.Nullable;
 public final class GateQueueFactory extends QueueFactoryImpl {
     private final EngineContext context;
     private final XaBranches branches;
+    private final PagingMemory paging;
 
-    public GateQueueFactory(ActiveMQServer server, EngineContext context, XaBranches branches) {
+    public GateQueueFactory(ActiveMQServer server, EngineContext context, XaBranches branches, PagingMemory paging) {
         super(
                 server.getExecutorFactory(),
                 server.getScheduledPool(),
@@ -34,12 +38,13 @@ public final class GateQueueFactory extends QueueFactoryImpl {
                 server);
         this.context = context;
         this.branches = branches;
+        this.paging = paging;
     }
 
     @Override
     public Queue createQueueWith(QueueConfiguration config, PagingManager pagingManager, Filter filter) {
-        if (Boolean.TRUE.equals(config.isLastValue()) || config.getLastValueKey() != null) {
-            return super.createQueueWith(config, pagingManager, filter);
+        if (Boolean.TRUE.equals(config.isLastValue()) || hasLastValueKey(config)) {
+            return lastValueQueue(config, filter, getPageSubscription(config, pagingManager, filter));
         }
         if (InternalQueues.PUSH.include(config.getName())) {
             // what has been paged for it stays its own, also when the filter is changed
@@ -56,8 +61,34 @@ public final class GateQueueFactory extends QueueFactoryImpl {
         return gateQueue(config, filter, pages);
     }
 
+    private static boolean hasLastValueKey(QueueConfiguration config) {
+        return config.getLastValueKey() != null && !config.getLastValueKey().isEmpty();
+    }
+
+    private @Nullable PageSubscription limited(@Nullable PageSubscription pages) {
+        return pages == null ? null : paging.limitReadAhead(pages);
+    }
+
+    /** As Artemis creates it, but with limited read-ahead. */
+    private Queue lastValueQueue(QueueConfiguration config, Filter filter, @Nullable PageSubscription pages) {
+        var queue = new LastValueQueue(
+                hasLastValueKey(config) ? config : config.setLastValueKey(Message.HDR_LAST_VALUE_NAME),
+                filter,
+                pages == null ? null : pages.getPagingStore(),
+                limited(pages),
+                scheduledExecutor,
+                postOffice,
+                storageManager,
+                addressSettingsRepository,
+                executorFactory.getExecutor(),
+                server,
+                this);
+        server.getCriticalAnalyzer().add(queue);
+        return queue;
+    }
+
     private GateQueue gateQueue(QueueConfiguration config, @Nullable Filter filter, @Nullable PageSubscription pages) {
-        var queue = new GateQueue(config, filter, pages, server, this, context, branches);
+        var queue = new GateQueue(config, filter, limited(pages), server, this, context, branches);
         server.getCriticalAnalyzer().add(queue);
         context.queues().add(queue);
         return queue;

@@ -63,12 +63,20 @@ public final class Removals {
         if (!isPaging() && queue.getMessageCount() == 0) {
             return;
         }
-        queue.getExecutor().execute(() -> {
-            removeFromHead();
-            if (isPaging()) {
-                queue.forceDelivery();
+        queue.getExecutor().execute(() -> scanAges(SCANNED_MAX));
+    }
+
+    /** When memory is short, a queue reads only a few messages at a time, so the scan goes on with those that it reads next. */
+    private void scanAges(int most) {
+        var removed = removeFromHead(most);
+        if (isPaging()) {
+            queue.forceDelivery();
+            if (removed > 0 && removed < most) {
+                // after the read, and after the delivery round that puts what was read into the queue
+                var executor = queue.getExecutor();
+                executor.execute(() -> executor.execute(() -> scanAges(most - removed)));
             }
-        });
+        }
     }
 
     private boolean isPaging() {
@@ -83,16 +91,21 @@ public final class Removals {
      * @return whether more may be too old
      */
     public boolean removeFromHead() {
+        return removeFromHead(SCANNED_MAX) == SCANNED_MAX;
+    }
+
+    /** Returns how many were removed, or 0 if one could not be. */
+    private int removeFromHead(int most) {
         var rest = new ArrayDeque<>(
-                queue.take(ref -> rules.isTooOld(ref, queue.gate().now()), SCANNED_MAX, true));
-        var isFull = rest.size() == SCANNED_MAX;
+                queue.take(ref -> rules.isTooOld(ref, queue.gate().now()), most, true));
+        var taken = rest.size();
         while (!rest.isEmpty() && left(rest.element())) {
             rest.remove();
         }
         if (!rest.isEmpty()) {
             queue.addSorted(List.copyOf(rest), true);
         }
-        return isFull && rest.isEmpty();
+        return rest.isEmpty() ? taken : 0;
     }
 
     /**

@@ -4,7 +4,6 @@ package io.quorummq.core.artemis.rewind;
 import io.quorummq.core.artemis.message.MessageMapper;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.storage.Operation;
-import io.quorummq.core.artemis.storage.PageFile;
 import io.quorummq.core.thread.Unattended;
 import java.time.Duration;
 import java.time.Instant;
@@ -275,9 +274,7 @@ final class Rewind {
 
         /** Before the transaction of the rewind: the other way round a crash between the two would lose them. */
         private void settle(BitSet committed) throws Exception {
-            if (!committed.isEmpty()) {
-                new PageFile(retention.store().newPageObject(page).getFile()).settle(committed);
-            }
+            retention.store().eraseTransactionIds(page, committed);
         }
 
         /** What Artemis has in memory follows what is stored. */

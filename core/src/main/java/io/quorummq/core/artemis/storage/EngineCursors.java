@@ -2,10 +2,12 @@
 package io.quorummq.core.artemis.storage;
 
 import java.util.List;
+import org.apache.activemq.artemis.core.filter.Filter;
 import org.apache.activemq.artemis.core.paging.PagingStore;
 import org.apache.activemq.artemis.core.paging.cursor.PageSubscription;
 import org.apache.activemq.artemis.core.paging.cursor.impl.PageCursorProviderImpl;
 import org.apache.activemq.artemis.core.persistence.StorageManager;
+import org.jspecify.annotations.Nullable;
 
 /** What the queues of one address have consumed of its pages. */
 public class EngineCursors extends PageCursorProviderImpl {
@@ -16,10 +18,32 @@ public class EngineCursors extends PageCursorProviderImpl {
         this.store = store;
     }
 
-    /** Where pages stay, Artemis would begin another one each time that everything is consumed. */
+    @Override
+    public synchronized PageSubscription createSubscription(long id, @Nullable Filter filter, boolean isPersistent) {
+        var subscription = super.createSubscription(id, filter, isPersistent);
+        addQueues(1);
+        return subscription;
+    }
+
+    @Override
+    public void close(PageSubscription subscription) {
+        var isOpen = getSubscription(subscription.getId()) != null;
+        super.close(subscription);
+        if (isOpen) {
+            addQueues(-1);
+        }
+    }
+
+    private void addQueues(int difference) {
+        if (store instanceof EnginePagingStore pages) {
+            pages.addQueues(difference);
+        }
+    }
+
+    /** Where an address goes on paging, Artemis would begin another page each time that everything is consumed. */
     @Override
     protected void cleanupComplete(List<PageSubscription> queues) throws Exception {
-        if (!(store instanceof EnginePagingStore pages) || !pages.isKept()) {
+        if (!(store instanceof EnginePagingStore pages) || (!pages.isKept() && pages.hasRoomToStopPaging())) {
             super.cleanupComplete(queues);
         }
     }

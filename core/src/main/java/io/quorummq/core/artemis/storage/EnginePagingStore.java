@@ -1,16 +1,25 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.storage;
 
+import io.quorummq.core.artemis.paging.LazyMessageList;
+import io.quorummq.core.artemis.paging.PageContent;
+import io.quorummq.core.artemis.paging.PagingMemory;
 import io.quorummq.core.artemis.part.InternalQueues;
+import io.quorummq.core.memory.MemoryBudget.Share;
+import java.util.BitSet;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentNavigableMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.activemq.artemis.api.core.ActiveMQIllegalStateException;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.io.SequentialFileFactory;
+import org.apache.activemq.artemis.core.paging.PagedMessage;
 import org.apache.activemq.artemis.core.paging.PagingManager;
 import org.apache.activemq.artemis.core.paging.cursor.PagedReference;
 import org.apache.activemq.artemis.core.paging.impl.Page;
@@ -34,7 +43,17 @@ public class EnginePagingStore extends PagingStoreImpl {
     /** Pages that were deleted while earlier ones are there. */
     private final Set<Long> deletedBetween = ConcurrentHashMap.newKeySet();
 
+    private final TransactionalPages transactionalPages = new TransactionalPages(this);
+    private final PagingMemory memory;
+    private final ConcurrentNavigableMap<Long, PageContent> contents = new ConcurrentSkipListMap<>();
+    private final BooleanSupplier isConsumed = this::isConsumed;
     private volatile @Nullable PageKeeper keeper;
+    private volatile boolean isDestroyed;
+    private volatile int queues;
+    private int pagingQueues;
+
+    /** Whether a message has left memory since the address last started to page. */
+    private volatile boolean wasConsumed;
 
     /**
      * @param files where the pages lie; null when the address has none yet
@@ -61,6 +80,7 @@ public class EnginePagingStore extends PagingStoreImpl {
                 executor,
                 syncNonTransactional,
                 engine.server().getConfiguration()::isPurgePageFolders);
+        this.memory = engine.paging();
         this.manager = factory.getPagingManager();
         this.allSettings = engine.server().getAddressSettingsRepository();
     }
@@ -97,17 +117,134 @@ public class EnginePagingStore extends PagingStoreImpl {
         return credits;
     }
 
-    /** What one reader of a queue has consumed is cleaned up while another is about to read it: then it is a page that is not there. */
+    /** Artemis would keep all messages of the page in memory for as long as it is read or written. */
+    @Override
+    public Page newPageObject(long pageId) throws Exception {
+        var page = super.newPageObject(pageId);
+        LazyMessageList.install(page, () -> content(page));
+        return page;
+    }
+
+    private PageContent content(Page page) {
+        return contents.computeIfAbsent(
+                page.getPageId(),
+                id -> new PageContent(getAddress(), id, page.getFile().cloneFile(), getStorageManager(), memory));
+    }
+
     @Override
     public @Nullable Page usePage(long pageId, boolean createEntry, boolean createFile) {
-        try {
-            return super.usePage(pageId, createEntry, createFile);
-        } catch (RuntimeException e) {
-            if (e.getCause() instanceof DeletedWhileReadException) {
-                return super.usePage(pageId, createEntry, createFile);
-            }
-            throw e;
+        var page = super.usePage(pageId, createEntry, createFile);
+        if (page != null && createEntry && page.getNumberOfMessages() == 0) {
+            LazyMessageList.initializeCount(page, content(page));
         }
+        return page;
+    }
+
+    /** Continues behind the last valid record, or on a new page if a crash left an incomplete one. */
+    @Override
+    protected void reloadLivePage(long pageId) throws Exception {
+        super.reloadLivePage(pageId);
+        var page = getCurrentPage();
+        var content = content(page);
+        LazyMessageList.initializeCount(page, content);
+        if (content.validBytes() == page.getSize()) {
+            page.getFile().position(page.getSize());
+        } else {
+            forceAnotherPage();
+        }
+    }
+
+    @Override
+    protected void directWritePage(PagedMessage message, boolean lineUp, boolean isReplicated) throws Exception {
+        var previous = getCurrentPage();
+        var previousBytes = previous == null ? 0 : previous.getSize();
+        // Artemis enforces page-limit-bytes by counting pages, so these have to keep their size.
+        if (previous != null
+                && getPageLimitBytes() == null
+                && memory.isPageFull(previous.getNumberOfMessages(), previousBytes)) {
+            forceAnotherPage();
+        }
+        super.directWritePage(message, lineUp, isReplicated);
+        var page = getCurrentPage();
+        var isNew = page.getNumberOfMessages() == 1;
+        content(page).written(message, Math.toIntExact(page.getSize() - (isNew ? 0 : previousBytes)));
+        // Readers that keep up have passed that page, and the others are too far behind to profit from it.
+        var earlier = isNew ? contents.get(page.getPageId() - 2) : null;
+        if (earlier != null) {
+            earlier.evictUnread();
+        }
+    }
+
+    /**
+     * Durably marks these messages of a page as sent without a transaction, so that readers no longer look their transactions up.
+     * To be called on the executor of this store.
+     */
+    public void eraseTransactionIds(long pageId, BitSet numbers) throws Exception {
+        if (!numbers.isEmpty()) {
+            var page = newPageObject(pageId);
+            content(page).rewrite(() -> new PageFile(page.getFile()).settle(numbers));
+        }
+    }
+
+    /** Also starts paging when the unpaged messages of all addresses together have used up their share of the memory budget. */
+    @Override
+    public void addSize(int bytes, boolean sizeOnly, boolean affectGlobal) {
+        super.addSize(bytes, sizeOnly, affectGlobal);
+        if (sizeOnly) {
+            return;
+        }
+        if (bytes < 0) {
+            if (!wasConsumed) {
+                wasConsumed = true;
+            }
+        } else if (!isStorePaging()
+                && getAddressFullMessagePolicy() == AddressFullMessagePolicy.PAGE
+                && !memory.hasRoomForUnpaged(getAddressSize(), manager.getGlobalSize(), isConsumed)) {
+            startPaging();
+        }
+    }
+
+    private boolean isConsumed() {
+        var consumers = new AtomicInteger();
+        getCursorProvider().forEachSubscription(subscription -> {
+            var queue = subscription.getQueue();
+            consumers.addAndGet(queue == null ? 0 : queue.getConsumerCount());
+        });
+        return wasConsumed || consumers.get() > 0;
+    }
+
+    /** Without room, a drained address would start paging again with its next message, and create a file each time. */
+    boolean hasRoomToStopPaging() {
+        return getAddressFullMessagePolicy() != AddressFullMessagePolicy.PAGE
+                || memory.hasRoomForUnpaged(
+                        memory.budget().bytes(Share.UNPAGED_MESSAGES) / 100, manager.getGlobalSize(), () -> true);
+    }
+
+    @Override
+    public boolean startPaging() {
+        var hasStarted = super.startPaging();
+        if (hasStarted) {
+            wasConsumed = false;
+            addQueues(0);
+        }
+        return hasStarted;
+    }
+
+    /** Records a change in the number of queues, and brings the engine's count of paging queues up to date. */
+    void addQueues(int difference) {
+        synchronized (contents) {
+            queues += difference;
+            var paging = isStorePaging() ? queues : 0;
+            memory.addPagingQueues(paging - pagingQueues);
+            pagingQueues = paging;
+        }
+    }
+
+    @Override
+    public void destroy() throws Exception {
+        isDestroyed = true;
+        contents.values().forEach(PageContent::deleted);
+        super.destroy();
     }
 
     /** Whether Artemis would take a message that comes now, and drop it. */
@@ -150,6 +287,7 @@ public class EnginePagingStore extends PagingStoreImpl {
     @Override
     public void stopPaging() {
         super.stopPaging();
+        addQueues(0);
         if (isKept() || InternalQueues.DELAY.include(getAddress())) {
             startPaging();
         }
@@ -164,18 +302,24 @@ public class EnginePagingStore extends PagingStoreImpl {
         if (keeps(getFirstPage())) {
             return null;
         }
-        return hasPendingIO() && getFirstPage() == getCurrentWritingPage() && !hasQueues() ? null : super.depage();
+        return hasPendingIO() && getFirstPage() == getCurrentWritingPage() && queues == 0
+                ? null
+                : deleted(super.depage());
     }
 
-    private boolean hasQueues() {
-        var queues = new AtomicInteger();
-        getCursorProvider().forEachSubscription(queue -> queues.incrementAndGet());
-        return queues.get() > 0;
+    private @Nullable Page deleted(@Nullable Page page) {
+        var content = page == null ? null : contents.remove(page.getPageId());
+        if (content != null) {
+            content.deleted();
+        }
+        // a reader that was late may have asked for a deleted page again
+        contents.headMap(Math.min(getFirstPage(), getCurrentWritingPage())).clear();
+        return page;
     }
 
     @Override
     public @Nullable Page removePage(int pageId) {
-        var removed = keeps(pageId) ? null : super.removePage(pageId);
+        var removed = keeps(pageId) ? null : deleted(super.removePage(pageId));
         if (removed != null) {
             deletedBetween.removeIf(page -> page < getFirstPage());
             deletedBetween.add(removed.getPageId());
@@ -188,8 +332,16 @@ public class EnginePagingStore extends PagingStoreImpl {
      * the page once more to a reader that stood in the middle of it.
      */
     public boolean isDeleted(PagedReference ref) {
-        var page = ref.getPagedMessage().getPageNumber();
-        return page < getFirstPage() || deletedBetween.contains(page);
+        return isDeleted(ref.getPagedMessage().getPageNumber());
+    }
+
+    boolean isDeleted(long page) {
+        return isDestroyed || page < getFirstPage() || deletedBetween.contains(page);
+    }
+
+    /** The pages that may hold messages of transactions that the engine remembers. For the executor of this store. */
+    TransactionalPages transactionalPages() {
+        return transactionalPages;
     }
 
     /** Whether the message is stored for good. Artemis shows it to readers of the page before that. */

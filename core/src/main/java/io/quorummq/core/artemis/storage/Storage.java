@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.storage;
 
+import io.quorummq.core.artemis.paging.PagingMemory;
 import java.io.File;
 import org.apache.activemq.artemis.core.io.IOCriticalErrorListener;
 import org.apache.activemq.artemis.core.io.SequentialFileFactory;
@@ -32,5 +33,9 @@ public interface Storage {
     NodeManager nodeManager(Engine engine, File directory);
 
     /** What a storage needs to know of the engine that it serves. */
-    record Engine(ActiveMQServer server, ExecutorFactory pageExecutors, IOCriticalErrorListener onCriticalError) {}
+    record Engine(
+            ActiveMQServer server,
+            ExecutorFactory pageExecutors,
+            IOCriticalErrorListener onCriticalError,
+            PagingMemory paging) {}
 }

@@ -1,0 +1,240 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.paging;
+
+import io.netty.util.collection.IntObjectHashMap;
+import java.io.EOFException;
+import java.util.ArrayList;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.apache.activemq.artemis.api.core.ActiveMQException;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.io.SequentialFile;
+import org.apache.activemq.artemis.core.paging.PagedMessage;
+import org.apache.activemq.artemis.core.persistence.StorageManager;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The messages of one page, which are read from its file in small batches when they are needed and kept in the {@link PageCache}.
+ * Reading holds the lock of this object, so that {@link #rewrite} leaves nothing behind that was read before the file changed.
+ */
+public final class PageContent {
+    private final SimpleString address;
+    private final long id;
+    private final SequentialFile file;
+    private final StorageManager storage;
+    private final PagingMemory memory;
+    private final PageCache cache;
+
+    /** Negative until the file has been scanned. */
+    private volatile int count = -1;
+
+    private long validBytes;
+    private volatile boolean deleted;
+
+    /** By message number; null when empty. Guarded by the cache. */
+    private @Nullable IntObjectHashMap<EvictableMessage> cached;
+
+    public PageContent(
+            SimpleString address, long id, SequentialFile file, StorageManager storage, PagingMemory memory) {
+        this.address = address;
+        this.id = id;
+        this.file = file;
+        this.storage = storage;
+        this.memory = memory;
+        this.cache = memory.cache();
+    }
+
+    long id() {
+        return id;
+    }
+
+    SimpleString address() {
+        return address;
+    }
+
+    /** The number of messages. The first call scans the file. */
+    public int count() {
+        var known = count;
+        return known >= 0 ? known : scan();
+    }
+
+    /** The length of the file without an incomplete last record. */
+    public synchronized long validBytes() {
+        count();
+        return validBytes;
+    }
+
+    private synchronized int scan() {
+        if (count < 0) {
+            count = read(0, records -> {
+                        var found = 0;
+                        while (records.next()) {
+                            found++;
+                        }
+                        validBytes = records.offset();
+                        return found;
+                    })
+                    .orElse(0);
+        }
+        return count;
+    }
+
+    /** Shows readers a message that was just appended to the file. To be called by the only thread that writes the page. */
+    public synchronized void written(PagedMessage message, int recordBytes) throws ActiveMQException {
+        cache(new EvictableMessage(this, count, validBytes, recordBytes, message));
+        validBytes += recordBytes;
+        count = count + 1;
+    }
+
+    /**
+     * The message with this number, which must be less than {@link #count()}; null if the page was deleted.
+     *
+     * @param offset where its record starts in the file
+     */
+    @Nullable
+    EvictableMessage message(int number, long offset) {
+        var found = find(number);
+        return found != null || deleted ? found : load(number, offset);
+    }
+
+    /** As {@link #message(int, long)} for a caller that does not know the offset. */
+    @Nullable
+    EvictableMessage message(int number) {
+        var found = find(number);
+        if (found != null) {
+            return found;
+        }
+        return read(0, records -> {
+                    for (var skipped = 0; skipped <= number; skipped++) {
+                        requireNext(records);
+                    }
+                    return records.offset();
+                })
+                .map(offset -> load(number, offset))
+                .orElse(null);
+    }
+
+    /** Also decodes the messages that follow, since the same read brings their bytes. */
+    private synchronized @Nullable EvictableMessage load(int number, long offset) {
+        var batchBytes = memory.readAhead().batchBytes();
+        return read(offset, records -> {
+                    var first = loadNext(records, number);
+                    var loadedBytes = (long) first.heapBytes();
+                    for (var next = number + 1; next < count && loadedBytes < batchBytes; next++) {
+                        loadedBytes += loadNext(records, next).heapBytes();
+                    }
+                    return first;
+                })
+                .orElse(null);
+    }
+
+    private EvictableMessage loadNext(PageRecordReader records, int number) throws Exception {
+        requireNext(records);
+        var message = find(number);
+        if (message == null) {
+            message = new EvictableMessage(
+                    this, number, records.offset(), records.recordBytes(), records.decode(storage));
+            cache(message);
+        }
+        return message;
+    }
+
+    /** Decodes an evicted message again; empty if the page was deleted. */
+    synchronized Optional<PagedMessage> reload(EvictableMessage message, long offset) {
+        return read(offset, records -> {
+            requireNext(records);
+            var decoded = records.decode(storage);
+            message.reloaded(decoded);
+            cache(message);
+            return decoded;
+        });
+    }
+
+    private static void requireNext(PageRecordReader records) throws Exception {
+        if (!records.next()) {
+            throw new EOFException("no valid record at offset " + records.offset());
+        }
+    }
+
+    private <T> Optional<T> read(long offset, FileAction<T> action) {
+        try (var records = new PageRecordReader(file, offset)) {
+            return Optional.of(action.apply(records));
+        } catch (Exception e) {
+            if (deleted || !file.exists()) {
+                return Optional.empty();
+            }
+            throw new IllegalStateException("Failed to read page " + id + " of address " + address + ": " + e, e);
+        }
+    }
+
+    /** Changes bytes of the file in place while nobody reads it. Afterwards, readers see only the new bytes. */
+    public synchronized void rewrite(FileChange change) throws Exception {
+        change.apply();
+        forEachCached(cache::evict);
+    }
+
+    /** Frees the memory of the messages that no reader has reached. */
+    public void evictUnread() {
+        forEachCached(message -> {
+            if (!message.wasRead) {
+                cache.evict(message);
+            }
+        });
+    }
+
+    /** To be called before the file is deleted. Messages that are still in memory stay usable for those who refer to them. */
+    public void deleted() {
+        deleted = true;
+        forEachCached(cache::remove);
+    }
+
+    private void forEachCached(Consumer<EvictableMessage> action) {
+        synchronized (cache) {
+            if (cached != null) {
+                new ArrayList<>(cached.values()).forEach(action);
+            }
+        }
+    }
+
+    private @Nullable EvictableMessage find(int number) {
+        synchronized (cache) {
+            return cached == null ? null : cached.get(number);
+        }
+    }
+
+    private void cache(EvictableMessage message) {
+        synchronized (cache) {
+            if (!deleted) {
+                cache.add(message);
+            }
+        }
+    }
+
+    /** Called by the cache. A message that is reloaded may have been decoded a second time meanwhile; that copy is evicted. */
+    void index(EvictableMessage message) {
+        var copy = cached == null ? null : cached.get(message.getMessageNumber());
+        if (copy != null) {
+            cache.evict(copy);
+        }
+        if (cached == null) {
+            cached = new IntObjectHashMap<>();
+        }
+        cached.put(message.getMessageNumber(), message);
+    }
+
+    /** Called by the cache. */
+    void removeFromIndex(EvictableMessage message) {
+        if (cached != null && cached.remove(message.getMessageNumber()) != null && cached.isEmpty()) {
+            cached = null;
+        }
+    }
+
+    /** A change to the file of a page that leaves all records where they are. */
+    public interface FileChange {
+        void apply() throws Exception;
+    }
+
+    private interface FileAction<T> {
+        T apply(PageRecordReader records) throws Exception;
+    }
+}

@@ -4,6 +4,7 @@ package io.quorummq.cli;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.credential.CredentialException;
 import io.quorummq.core.file.FileFailure;
+import io.quorummq.core.memory.HeapTooSmallException;
 import io.quorummq.core.thread.FutureFailure;
 import java.nio.file.FileSystemException;
 import java.util.Objects;
@@ -18,6 +19,9 @@ final class Errors {
     static final int FAILED = 1;
     /** Nothing was done: the command line or the configuration is wrong. */
     static final int USAGE = 2;
+
+    /** The node cannot load its queues with this heap. Restarting it unchanged does not help. */
+    static final int HEAP_TOO_SMALL = 73;
 
     private Errors() {}
 
@@ -37,6 +41,9 @@ final class Errors {
         print(command, text(failure));
         if (System.getenv("QUORUMMQ_DEBUG") != null) {
             failure.printStackTrace(command.getErr());
+        }
+        if (failure instanceof HeapTooSmallException) {
+            return HEAP_TOO_SMALL;
         }
         return failure instanceof ConfigurationException || failure instanceof CredentialException ? USAGE : FAILED;
     }

@@ -11,6 +11,7 @@ import io.quorummq.config.Home;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.artemis.BrokerConfiguration;
 import io.quorummq.core.file.DurableFile;
+import io.quorummq.core.memory.HeapTooSmallException;
 import io.quorummq.core.memory.MemoryAlarm;
 import io.quorummq.core.memory.MemoryBudget;
 import io.quorummq.core.push.PushListener;
@@ -62,6 +63,7 @@ final class ClusterMember implements AutoCloseable {
     private final BrokerConfiguration configuration;
     private final MemoryBudget budget;
     private final MemoryAlarm alarm;
+    private final HeapShortage heap;
     private final ClusterConfiguration cluster;
     private final ReplicationSettings settings;
     private final SecureRandom random;
@@ -100,6 +102,7 @@ final class ClusterMember implements AutoCloseable {
         this.configuration = configuration;
         this.budget = budget;
         this.alarm = alarm;
+        heap = new HeapShortage(budget);
         this.random = random;
         cluster = ClusterConfiguration.read(home.cluster());
         settings = ReplicationSettings.of(configuration.pluginSettings(new ReplicationPlugin()), budget.heapBytes());
@@ -195,6 +198,9 @@ final class ClusterMember implements AutoCloseable {
             if (e.getCause() instanceof ConfigurationException refused) {
                 throw refused;
             }
+            if (e.getCause() instanceof HeapTooSmallException tooSmall) {
+                throw tooSmall;
+            }
             throw new ConfigurationException("this node cannot serve: " + e.getCause(), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -203,7 +209,8 @@ final class ClusterMember implements AutoCloseable {
     }
 
     /** The broker of this node's time as leader, not yet started. */
-    private ActiveBroker broker(LeaderFiles files) throws IOException {
+    private ActiveBroker broker(LeaderFiles files) throws Exception {
+        heap.check(files);
         duties.before(files);
         if (configuration.hasPermissions()) {
             credentials.tellWhoNeedsNoRole();
@@ -286,7 +293,7 @@ final class ClusterMember implements AutoCloseable {
 
     /** What is wrong with this node, in words. */
     private List<String> troubles() {
-        return Stream.of(acceptors.trouble(), shard.opening(), disk.trouble(), shard.damage())
+        return Stream.of(heap.trouble(), acceptors.trouble(), shard.opening(), disk.trouble(), shard.damage())
                 .flatMap(Optional::stream)
                 .toList();
     }

@@ -2,19 +2,26 @@
 package io.quorummq.replication.artemis;
 
 import io.quorummq.core.artemis.storage.Storage;
+import io.quorummq.core.memory.MemoryBudget.Share;
 import io.quorummq.replication.artemis.ReplicatedFiles.Writing;
 import java.io.File;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import org.apache.activemq.artemis.core.config.Configuration;
 import org.apache.activemq.artemis.core.io.IOCriticalErrorListener;
+import org.apache.activemq.artemis.core.journal.JournalLoadInformation;
+import org.apache.activemq.artemis.core.journal.PreparedTransactionInfo;
+import org.apache.activemq.artemis.core.journal.RecordInfo;
+import org.apache.activemq.artemis.core.journal.TransactionFailureCallback;
 import org.apache.activemq.artemis.core.journal.impl.JournalImpl;
 import org.apache.activemq.artemis.core.persistence.OperationContext;
 import org.apache.activemq.artemis.core.persistence.impl.journal.JournalRecordIds;
 import org.apache.activemq.artemis.core.persistence.impl.journal.JournalStorageManager;
 import org.apache.activemq.artemis.core.postoffice.Binding;
 import org.apache.activemq.artemis.core.server.files.FileStoreMonitor;
+import org.apache.activemq.artemis.utils.collections.SparseArrayLinkedList;
 
 /** Artemis' journals and large messages in replicated files. */
 final class ReplicatedJournals extends JournalStorageManager {
@@ -26,6 +33,7 @@ final class ReplicatedJournals extends JournalStorageManager {
     private static final int BINDINGS_FILES_MIN = 2;
 
     private final File local;
+    private final long pruneAfterBytes;
 
     /** New queues by the transaction that Artemis has yet to commit. */
     private final Map<Long, Long> visible = new ConcurrentHashMap<>();
@@ -39,6 +47,8 @@ final class ReplicatedJournals extends JournalStorageManager {
                 engine.server().getIOExecutorFactory(),
                 errors);
         this.local = local;
+        // the page cache is still empty while the journal is loaded
+        this.pruneAfterBytes = engine.paging().budget().bytes(Share.PAGE_CACHE);
     }
 
     /** Runs while the super class is constructed: nothing of ours is there but what was handed up to it. */
@@ -65,21 +75,34 @@ final class ReplicatedJournals extends JournalStorageManager {
         originalBindingsJournal = bindingsJournal;
 
         journalFF = new ReplicatedFiles(errors, MESSAGES, names, Writing.ESSENTIAL);
-        messageJournal = new JournalImpl(
-                new JournalExecutors(ioExecutorFactory),
-                config.getJournalFileSize(),
-                config.getJournalMinFiles(),
-                config.getJournalPoolFiles(),
-                config.getJournalCompactMinFiles(),
-                config.getJournalCompactPercentage(),
-                config.getJournalFileOpenTimeout(),
-                journalFF,
-                "activemq-data",
-                "amq",
-                journalFF.getMaxIO(),
-                0,
-                errors,
-                config.getJournalMaxAtticFiles());
+        messageJournal =
+                new JournalImpl(
+                        new JournalExecutors(ioExecutorFactory),
+                        config.getJournalFileSize(),
+                        config.getJournalMinFiles(),
+                        config.getJournalPoolFiles(),
+                        config.getJournalCompactMinFiles(),
+                        config.getJournalCompactPercentage(),
+                        config.getJournalFileOpenTimeout(),
+                        journalFF,
+                        "activemq-data",
+                        "amq",
+                        journalFF.getMaxIO(),
+                        0,
+                        errors,
+                        config.getJournalMaxAtticFiles()) {
+                    @Override
+                    public synchronized JournalLoadInformation load(
+                            SparseArrayLinkedList<RecordInfo> records,
+                            List<PreparedTransactionInfo> prepared,
+                            TransactionFailureCallback failures)
+                            throws Exception {
+                        var loader = new PruningJournalLoader(records, prepared, failures, pruneAfterBytes);
+                        var loaded = load(loader);
+                        loader.prune();
+                        return loaded;
+                    }
+                };
         messageJournal.replaceableRecord(JournalRecordIds.UPDATE_DELIVERY_COUNT);
         messageJournal.replaceableRecord(JournalRecordIds.SET_SCHEDULED_DELIVERY_TIME);
         originalMessageJournal = messageJournal;

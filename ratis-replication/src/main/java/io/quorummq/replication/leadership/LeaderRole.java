@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.leadership;
 
+import io.quorummq.core.memory.HeapTooSmallException;
 import io.quorummq.core.thread.DaemonThreads;
 import io.quorummq.core.thread.FutureFailure;
 import java.time.Duration;
@@ -243,6 +244,8 @@ public final class LeaderRole implements AutoCloseable {
         } catch (Exception e) {
             if (leadership.log().isFenced()) {
                 LOG.info("Shard {}: term {} was over before this node served: {}", shard, term, reason(e));
+            } else if (e instanceof HeapTooSmallException) {
+                leadership.log().fence("the heap is too small"); // the handler has logged the details once
             } else {
                 LOG.warn("Shard {}: could not become leader in term {}", shard, term, e);
             }

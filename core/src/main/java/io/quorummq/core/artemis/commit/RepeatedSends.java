@@ -4,7 +4,6 @@ package io.quorummq.core.artemis.commit;
 import io.quorummq.core.memory.MemoryBudget;
 import io.quorummq.core.memory.MemoryBudget.Share;
 import java.time.InstantSource;
-import org.apache.activemq.artemis.core.server.RoutingContext;
 import java.util.concurrent.ConcurrentMap;
 import org.apache.activemq.artemis.api.core.ActiveMQDuplicateIdException;
 import org.apache.activemq.artemis.api.core.ActiveMQException;

@@ -1,0 +1,117 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.replication.artemis;
+
+import io.netty.util.collection.LongObjectHashMap;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.ToLongFunction;
+import org.apache.activemq.artemis.core.journal.RecordInfo;
+import org.apache.activemq.artemis.core.journal.impl.JournalReaderCallback;
+import org.apache.activemq.artemis.core.persistence.impl.journal.JournalRecordIds;
+
+/** Adds up a weight of the records of a journal as they are added and deleted, without keeping the records. */
+final class JournalFootprint implements JournalReaderCallback {
+    /** Besides its bytes: the message object, its reference, and their entries in the maps that loading builds. */
+    private static final long MESSAGE_BYTES = 550;
+
+    /** Besides its bytes: the record object and its entry in the journal's index. */
+    private static final long RECORD_BYTES = 100;
+
+    /** What this class itself needs to remember the weight of one record. */
+    private static final int TRACKING_BYTES = 64;
+
+    private final ToLongFunction<RecordInfo> weight;
+    private final long trackedMax;
+    private final LongObjectHashMap<Long> weights = new LongObjectHashMap<>();
+    private final LongObjectHashMap<List<Long>> uncommitted = new LongObjectHashMap<>();
+    private long total;
+    private long peak;
+
+    /** @param memoryBytes how much heap this may use; records beyond that count as never deleted */
+    JournalFootprint(ToLongFunction<RecordInfo> weight, long memoryBytes) {
+        this.weight = weight;
+        this.trackedMax = memoryBytes / TRACKING_BYTES;
+    }
+
+    /** The heap that a record of the message journal takes while the engine loads. */
+    static long heapBytes(RecordInfo record) {
+        var isMessage = record.userRecordType == JournalRecordIds.ADD_MESSAGE_PROTOCOL
+                || record.userRecordType == JournalRecordIds.ADD_LARGE_MESSAGE;
+        return record.data.length + (isMessage ? MESSAGE_BYTES : RECORD_BYTES);
+    }
+
+    /** The weight of the records that have not been deleted. */
+    long total() {
+        return total;
+    }
+
+    /** The highest total so far. */
+    long peak() {
+        return peak;
+    }
+
+    @Override
+    public void onReadAddRecord(RecordInfo record) {
+        onReadDeleteRecord(record.id); // an interrupted compaction leaves two copies
+        if (weights.size() < trackedMax) {
+            weights.put(record.id, Long.valueOf(0));
+        }
+        add(record);
+    }
+
+    @Override
+    public void onReadUpdateRecord(RecordInfo record) {
+        if (weights.containsKey(record.id)) {
+            add(record);
+        }
+    }
+
+    private void add(RecordInfo record) {
+        var added = weight.applyAsLong(record);
+        var known = weights.get(record.id);
+        if (known != null) {
+            weights.put(record.id, Long.valueOf(known + added));
+        }
+        total += added;
+        peak = Math.max(peak, total);
+    }
+
+    @Override
+    public void onReadDeleteRecord(long id) {
+        var known = weights.remove(id);
+        if (known != null) {
+            total -= known;
+        }
+    }
+
+    @Override
+    public void onReadAddRecordTX(long transaction, RecordInfo record) {
+        onReadAddRecord(record);
+        if (weights.containsKey(record.id)) {
+            uncommitted.computeIfAbsent(transaction, id -> new ArrayList<>()).add(record.id);
+        }
+    }
+
+    @Override
+    public void onReadUpdateRecordTX(long transaction, RecordInfo record) {
+        onReadUpdateRecord(record);
+    }
+
+    @Override
+    public void onReadDeleteRecordTX(long transaction, RecordInfo record) {
+        onReadDeleteRecord(record.id);
+    }
+
+    @Override
+    public void onReadCommitRecord(long transaction, int records) {
+        uncommitted.remove(transaction);
+    }
+
+    @Override
+    public void onReadRollbackRecord(long transaction) {
+        var added = uncommitted.remove(transaction);
+        if (added != null) {
+            added.forEach(this::onReadDeleteRecord);
+        }
+    }
+}

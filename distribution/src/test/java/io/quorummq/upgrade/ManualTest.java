@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import io.quorummq.Main;
 import io.quorummq.admin.AdminSettings;
 import io.quorummq.core.artemis.EngineSettings;
+import io.quorummq.core.memory.MemoryBudget;
 import io.quorummq.replication.ReplicationSettings;
 import io.quorummq.rest.http.RestSettings;
 import java.io.IOException;
@@ -110,7 +111,7 @@ final class ManualTest {
                 // no HTTPS without them
                 var all = new HashMap<>(Map.of("key-store", "a.p12", "key-store-password", "a"));
                 all.putAll(properties);
-                yield RestSettings.of(all);
+                yield RestSettings.of(all, new MemoryBudget(2 * HEAP_BYTES));
             }
         };
     }

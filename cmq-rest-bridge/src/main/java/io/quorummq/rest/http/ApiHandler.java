@@ -33,6 +33,7 @@ final class ApiHandler extends Handler.Abstract {
     private final JsonAnswers answers;
     private final RequestBody.Bounds bounds;
     private final long millisPerMegabyte;
+    private final ResponseMemory responseMemory;
     private final Scheduler scheduler;
 
     ApiHandler(
@@ -40,12 +41,14 @@ final class ApiHandler extends Handler.Abstract {
             Requests requests,
             JsonAnswers answers,
             RestSettings settings,
+            ResponseMemory responseMemory,
             Scheduler scheduler) {
         this.resources = resources;
         this.requests = requests;
         this.answers = answers;
         this.bounds = new RequestBody.Bounds(settings);
         this.millisPerMegabyte = settings.requestTimeout().toMillis();
+        this.responseMemory = responseMemory;
         this.scheduler = scheduler;
     }
 
@@ -58,7 +61,7 @@ final class ApiHandler extends Handler.Abstract {
         connection.requestBegan();
         // Before the callback: after it the next request may come in at once.
         var done = Callback.from(connection::requestEnded, Callback.from(callback, inFlight::ended));
-        if (inFlight.isDraining()) {
+        if (inFlight.isDraining() || connection.holdsScarceMemory()) {
             response.getHeaders().put(CLOSE);
         }
         var path = request.getHttpURI().getPath();
@@ -94,7 +97,11 @@ final class ApiHandler extends Handler.Abstract {
     }
 
     private void pass(Request request, byte[] body, Response response, Callback callback) {
-        resources.answer(request, body, new TimedResponse(request, response, scheduler, millisPerMegabyte), callback);
+        resources.answer(
+                request,
+                body,
+                new TimedResponse(request, response, responseMemory, scheduler, millisPerMegabyte),
+                callback);
     }
 
     /** Answers without having read the body to its end, so that the connection ends with the answer. */

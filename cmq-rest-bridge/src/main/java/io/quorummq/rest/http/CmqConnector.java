@@ -13,12 +13,19 @@ import org.eclipse.jetty.server.ServerConnector;
 final class CmqConnector extends ServerConnector {
     private final Endpoint endpoint;
     private final long headMillisMax;
+    private final HeaderMemory headerMemory;
 
     /** @param headMillisMax how long the line and the headers of a request may take to come in */
-    CmqConnector(Server server, Endpoint endpoint, long headMillisMax, ConnectionFactory... protocols) {
+    CmqConnector(
+            Server server,
+            Endpoint endpoint,
+            long headMillisMax,
+            HeaderMemory headerMemory,
+            ConnectionFactory... protocols) {
         super(server, 1, 1, protocols);
         this.endpoint = endpoint;
         this.headMillisMax = headMillisMax;
+        this.headerMemory = headerMemory;
         setHost(endpoint.host());
         setPort(endpoint.port());
     }
@@ -29,7 +36,8 @@ final class CmqConnector extends ServerConnector {
 
     @Override
     protected SocketChannelEndPoint newEndPoint(SocketChannel channel, ManagedSelector selector, SelectionKey key) {
-        var endPoint = new CmqEndPoint(channel, selector, key, getScheduler(), getExecutor(), headMillisMax);
+        var endPoint =
+                new CmqEndPoint(channel, selector, key, getScheduler(), getExecutor(), headMillisMax, headerMemory);
         endPoint.setIdleTimeout(getIdleTimeout());
         return endPoint;
     }

@@ -29,6 +29,10 @@ final class CmqEndPoint extends SocketChannelEndPoint implements ClientConnectio
 
     private final Executor executor;
     private final long headMillisMax;
+    private final HeaderMemory headerMemory;
+    private boolean isHttp = true;
+    private long headerBytes;
+    private long reservedHeaderBytes;
     private boolean inRequest;
     private boolean headBegan;
     private long headBeganAt;
@@ -42,10 +46,12 @@ final class CmqEndPoint extends SocketChannelEndPoint implements ClientConnectio
             SelectionKey key,
             Scheduler scheduler,
             Executor executor,
-            long headMillisMax) {
+            long headMillisMax,
+            HeaderMemory headerMemory) {
         super(channel, selector, key, scheduler);
         this.executor = executor;
         this.headMillisMax = headMillisMax;
+        this.headerMemory = headerMemory;
     }
 
     /** The socket under a connection, under its TLS layer if it has one. */
@@ -60,7 +66,18 @@ final class CmqEndPoint extends SocketChannelEndPoint implements ClientConnectio
     /** The line and the headers of a request have come in. */
     synchronized void requestBegan() {
         inRequest = true;
+        headerBytes = 0;
         headBegan = false;
+    }
+
+    /** The connection uses CMQ's TCP protocol, whose frames have a memory limit of their own. */
+    synchronized void switchedToTcp() {
+        isHttp = false;
+    }
+
+    /** Whether the connection should be closed after the current response, to free the memory for its headers. */
+    synchronized boolean holdsScarceMemory() {
+        return reservedHeaderBytes > 0 && headerMemory.isShort();
     }
 
     /** The request is answered: what comes now is the next one. */
@@ -125,6 +142,7 @@ final class CmqEndPoint extends SocketChannelEndPoint implements ClientConnectio
             var filled = super.fill(buffer);
             if (filled > 0 && !inRequest) {
                 refuseSlowHead();
+                reserveHeaderMemory(filled);
             }
             return filled;
         }
@@ -148,6 +166,8 @@ final class CmqEndPoint extends SocketChannelEndPoint implements ClientConnectio
             task = whenClosed;
             whenClosed = null;
             ended = true;
+            headerMemory.release(reservedHeaderBytes);
+            reservedHeaderBytes = 0;
         }
         super.onClose(cause);
         if (task != null) {
@@ -162,6 +182,17 @@ final class CmqEndPoint extends SocketChannelEndPoint implements ClientConnectio
             headBeganAt = NanoTime.now();
         } else if (NanoTime.millisSince(headBeganAt) > headMillisMax) {
             throw new EofException("the headers did not come within " + headMillisMax + " ms");
+        }
+    }
+
+    private void reserveHeaderMemory(int filled) throws IOException {
+        headerBytes += filled;
+        var missing = headerBytes - HeaderMemory.UNRESERVED_BYTES - reservedHeaderBytes;
+        if (isHttp && missing > 0 && isOpen()) {
+            if (!headerMemory.tryReserve(missing)) {
+                throw new EofException("too many connections send long headers at once");
+            }
+            reservedHeaderBytes += missing;
         }
     }
 

@@ -38,6 +38,7 @@ public final class CmqHttpServer implements AutoCloseable {
     private final Requests requests;
     private final Server server;
     private final Supplier<TcpConnections> tcp;
+    private final HeaderMemory headerMemory;
     private final List<CmqConnector> connectors = new ArrayList<>();
 
     /**
@@ -51,13 +52,16 @@ public final class CmqHttpServer implements AutoCloseable {
         this.server = new Server(new HttpThreads(settings.maxThreads()
                 + 2 * (settings.endpoints().size() + (settings.tcpPort().isPresent() ? 1 : 0))));
         var logins = new TcpLogins(credentials, clock);
-        var bounds = new TcpConnection.Bounds(settings);
+        this.headerMemory = new HeaderMemory(settings);
+        var responseMemory = new ResponseMemory(settings.maxResponseMemoryBytes(), System::nanoTime);
+        var bounds = new TcpConnection.Bounds(settings, responseMemory);
         this.tcp = () -> new TcpConnections(requests, logins, bounds);
         var answers = new JsonAnswers(settings.gatewayErrors());
         var authentication = new Authentication(credentials, clock, settings.timestampWindow());
         var resources = new JerseyResources(new CmqResource(
                 requests, authentication, answers, settings.tcpPort(), new V3Calls(requests, credentials, clock)));
-        server.setHandler(new ApiHandler(resources, requests, answers, settings, server.getScheduler()));
+        server.setHandler(
+                new ApiHandler(resources, requests, answers, settings, responseMemory, server.getScheduler()));
         server.setErrorHandler(new BareErrors());
     }
 
@@ -89,7 +93,7 @@ public final class CmqHttpServer implements AutoCloseable {
 
     private void listen(Endpoint endpoint, ConnectionFactory... protocols) {
         var connector =
-                new CmqConnector(server, endpoint, settings.requestTimeout().toMillis(), protocols);
+                new CmqConnector(server, endpoint, settings.requestTimeout().toMillis(), headerMemory, protocols);
         connector.setIdleTimeout(settings.idleTimeout().toMillis());
         connector.setAcceptQueueSize(ACCEPT_QUEUE);
         connectors.add(connector);
@@ -122,6 +126,7 @@ public final class CmqHttpServer implements AutoCloseable {
         http.setSendServerVersion(false);
         http.setSendXPoweredBy(false);
         http.setInputBufferSize(INPUT_BUFFER_BYTES);
+        http.setHeaderCacheSize(0); // the cache takes 100 KB for each connection from its second request on
         http.setRequestHeaderSize(settings.maxHeaderBytes());
         var http1 = new HttpConnectionFactory(http);
         if (!endpoint.tls()) {

@@ -4,6 +4,8 @@ package io.quorummq.rest.http;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.Limits;
 import io.quorummq.core.PluginProperties;
+import io.quorummq.core.memory.MemoryBudget;
+import io.quorummq.core.memory.MemoryBudget.Share;
 import io.quorummq.rest.CmqBridge;
 import io.quorummq.rest.push.Networks;
 import io.quorummq.rest.request.RequestSettings;
@@ -26,6 +28,7 @@ import java.util.OptionalInt;
  * @param maxHeaderBytes most bytes of a request's line and headers, a GET's parameters included
  * @param maxRequestBytes most bytes of a request's body
  * @param maxBodyMemoryBytes most bytes of all request bodies that are held at once
+ * @param maxResponseMemoryBytes limit for all responses that their clients have not yet read
  * @param idleTimeout how long a connection may rest within or between requests; longer than the longest poll
  * @param requestTimeout how long the body of a request may take to come in, and a megabyte of answer to go out
  * @param timestampWindow how far a request's Timestamp may be from our clock
@@ -44,6 +47,7 @@ public record RestSettings(
         int maxHeaderBytes,
         int maxRequestBytes,
         long maxBodyMemoryBytes,
+        long maxResponseMemoryBytes,
         Duration idleTimeout,
         Duration requestTimeout,
         Duration timestampWindow,
@@ -51,6 +55,13 @@ public record RestSettings(
         RequestSettings requests,
         Networks pushAllowedNetworks,
         Limits limits) {
+    /** The measured heap for a waiting receive and its connection. An idle connection takes a third of this. */
+    private static final int LONG_POLL_BYTES = 14_000;
+
+    private static final int LONG_POLLS_MAX = 20_000;
+    private static final long BODY_MEMORY_BYTES_MIN = 16 << 20;
+    private static final long BODY_MEMORY_BYTES_MAX = 64 << 20;
+
     /** Copies the list, and refuses a TLS endpoint without a key store. */
     public RestSettings {
         endpoints = List.copyOf(endpoints);
@@ -60,10 +71,14 @@ public record RestSettings(
         }
     }
 
-    /** The settings of these lower-case-with-dashes properties, defaults for the rest; refuses unknown keys. */
-    public static RestSettings of(Map<String, String> properties) {
+    /** Reads the properties and derives the defaults from the budget; rejects unknown keys and values out of range. */
+    public static RestSettings of(Map<String, String> properties, MemoryBudget budget) {
         var read = new PluginProperties(CmqBridge.class, properties);
         var defaults = Limits.DEFAULT;
+        var longPolls = (int) Math.min(LONG_POLLS_MAX, budget.count(Share.CONNECTIONS, LONG_POLL_BYTES));
+        var requestBytes = read.integer("max-request-bytes", 1 << 20, 1024, 1 << 26);
+        var bodyMemory =
+                Math.max(Math.max(BODY_MEMORY_BYTES_MIN, 2L * requestBytes), budget.bytes(Share.REQUEST_BODIES));
         var settings = new RestSettings(
                 endpoints(read),
                 read.text("tcp-port").isPresent()
@@ -71,19 +86,24 @@ public record RestSettings(
                         : OptionalInt.empty(),
                 read.text("key-store").map(Path::of),
                 read.text("key-store-password"),
-                read.integer("max-connections", 30_000, 1, 1_000_000),
+                read.integer("max-connections", longPolls + longPolls / 2, 1, 1_000_000),
                 read.integer("max-threads", 64, 8, 1000),
                 read.integer("max-header-bytes", 65_536, 1024, 1 << 20),
-                read.integer("max-request-bytes", 1 << 20, 1024, 1 << 26),
-                read.integer("max-body-memory-bytes", 1 << 26, 1 << 20, Integer.MAX_VALUE),
+                requestBytes,
+                read.number(
+                        "max-body-memory-bytes",
+                        Math.min(bodyMemory, BODY_MEMORY_BYTES_MAX),
+                        1 << 20,
+                        Integer.MAX_VALUE),
+                read.number("max-response-memory-bytes", budget.bytes(Share.RESPONSES), 1 << 20, 1L << 40),
                 read.seconds("idle-timeout-seconds", Duration.ofSeconds(60), 40, 3600),
                 read.seconds("request-timeout-seconds", Duration.ofSeconds(30), 1, 3600),
                 read.seconds("timestamp-window-seconds", Duration.ofSeconds(7200), 1, 100_000_000),
                 read.isTrue("gateway-errors", false),
                 new RequestSettings(
                         read.list("advertised-addresses"),
-                        read.integer("max-long-polls", 20_000, 1, 1_000_000),
-                        read.integer("max-waiting-requests", 10_000, 1, 1_000_000),
+                        read.integer("max-long-polls", longPolls, 1, 1_000_000),
+                        read.integer("max-waiting-requests", Math.max(1, longPolls / 2), 1, 1_000_000),
                         read.seconds("leader-wait-seconds", Duration.ofSeconds(8), 0, 30)),
                 pushAllowedNetworks(read),
                 new Limits(

@@ -49,12 +49,20 @@ final class TcpConnection extends AbstractConnection implements Connection.Upgra
     private ByteBuffer input = BufferUtil.allocate(8192);
     private @Nullable ByteBuffer frame;
 
-    /** @param free what the frames of all connections may still take of the memory */
-    record Bounds(int frameBytes, AtomicLong free) {
+    /**
+     * @param heldBytes a connection is not read while its unanswered requests and unread responses take this much
+     * @param free what the frames of all connections may still take of the memory
+     */
+    record Bounds(int frameBytes, long heldBytes, AtomicLong free, ResponseMemory responses) {
         private static final int AROUND_BODIES_BYTES = 64 << 10;
+        private static final int CONNECTIONS_TO_FILL = 8;
 
-        Bounds(RestSettings settings) {
-            this(settings.maxRequestBytes() + AROUND_BODIES_BYTES, new AtomicLong(settings.maxBodyMemoryBytes()));
+        Bounds(RestSettings settings, ResponseMemory responses) {
+            this(
+                    settings.maxRequestBytes() + AROUND_BODIES_BYTES,
+                    Math.min(HELD_BYTES_MAX, settings.maxBodyMemoryBytes() / CONNECTIONS_TO_FILL),
+                    new AtomicLong(settings.maxBodyMemoryBytes()),
+                    responses);
         }
     }
 
@@ -65,6 +73,7 @@ final class TcpConnection extends AbstractConnection implements Connection.Upgra
         this.endPoint = endPoint;
         this.inFlight = requests.inFlight();
         this.bounds = bounds;
+        endPoint.switchedToTcp();
         this.session = new TcpSession(requests, logins, endPoint.remoteAddress(), message -> send(message, () -> {}));
     }
 
@@ -83,7 +92,7 @@ final class TcpConnection extends AbstractConnection implements Connection.Upgra
     @Override
     public void onFillable() {
         try {
-            while (frame != null || held.get() < HELD_BYTES_MAX) {
+            while (frame != null || held.get() < bounds.heldBytes) {
                 var filled = input.hasRemaining() ? input.remaining() : endPoint.fill(input);
                 if (filled <= 0) {
                     if (filled == 0) {
@@ -190,7 +199,9 @@ final class TcpConnection extends AbstractConnection implements Connection.Upgra
                 .putInt(length)
                 .put(message)
                 .flip();
+        var written = bounds.responses.add(endPoint, length);
         outgoing.add(new Outgoing(bytes, () -> {
+            written.run();
             bounds.free.addAndGet(length);
             release(length);
             whenGone.run();
@@ -199,7 +210,7 @@ final class TcpConnection extends AbstractConnection implements Connection.Upgra
     }
 
     private void release(long bytes) {
-        if (held.addAndGet(-bytes) < HELD_BYTES_MAX && isPaused.compareAndSet(true, false) && endPoint.isOpen()) {
+        if (held.addAndGet(-bytes) < bounds.heldBytes && isPaused.compareAndSet(true, false) && endPoint.isOpen()) {
             getExecutor().execute(this::onFillable);
         }
     }

@@ -13,26 +13,32 @@ import org.eclipse.jetty.util.thread.Scheduler;
 final class TimedResponse extends Response.Wrapper {
     private static final int SMALL_BYTES = 1 << 16;
 
+    private final ResponseMemory memory;
     private final Scheduler scheduler;
     private final long millisPerMegabyte;
 
-    TimedResponse(Request request, Response response, Scheduler scheduler, long millisPerMegabyte) {
+    TimedResponse(
+            Request request, Response response, ResponseMemory memory, Scheduler scheduler, long millisPerMegabyte) {
         super(request, response);
+        this.memory = memory;
         this.scheduler = scheduler;
         this.millisPerMegabyte = millisPerMegabyte;
     }
 
     @Override
     public void write(boolean last, ByteBuffer content, Callback callback) {
+        var endPoint = CmqEndPoint.of(
+                getRequest().getConnectionMetaData().getConnection().getEndPoint());
+        var counted = Callback.from(memory.add(endPoint, content.remaining()), callback);
         if (content.remaining() <= SMALL_BYTES) {
-            super.write(last, content, callback);
+            super.write(last, content, counted);
             return;
         }
-        var endPoint = getRequest().getConnectionMetaData().getConnection().getEndPoint();
+
         var timeout = scheduler.schedule(
                 () -> endPoint.close(new TimeoutException("the answer was not read in time")),
                 millisPerMegabyte * (1 + content.remaining() / 1_000_000),
                 TimeUnit.MILLISECONDS);
-        super.write(last, content, Callback.from(callback, timeout::cancel));
+        super.write(last, content, Callback.from(counted, timeout::cancel));
     }
 }

@@ -2,6 +2,7 @@
 package io.quorummq.rest.push;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.quorummq.core.memory.MemoryBudget;
 import io.quorummq.core.push.PushListener;
 import io.quorummq.core.push.PushMessage;
 import io.quorummq.core.push.PushQueue;
@@ -20,12 +21,15 @@ import org.jspecify.annotations.Nullable;
 
 /** Posts what waits for the HTTP endpoints of all subscriptions, whose queues this node has while it leads. */
 public final class Pusher implements PushListener, AutoCloseable {
+    /** The bodies that are being posted may take one sixteenth of the heap. */
+    private static final int HEAP_DIVISOR = 16;
+
     private final Networks allowed;
     private final Predicate<InetAddress> own;
     private final InstantSource clock;
     private final RandomGenerator random;
     private final PushMeters meters;
-    private final BodyMemory memory = new BodyMemory(Runtime.getRuntime().maxMemory() / 16);
+    private final BodyMemory memory;
     private final ScheduledThreadPoolExecutor timer =
             new ScheduledThreadPoolExecutor(1, new DaemonThreads("push-retries"), new DiscardPolicy());
     private @Nullable PushClient client;
@@ -41,11 +45,13 @@ public final class Pusher implements PushListener, AutoCloseable {
     public Pusher(
             Networks allowed,
             Predicate<InetAddress> own,
+            MemoryBudget budget,
             InstantSource clock,
             RandomGenerator random,
             MeterRegistry registry) {
         this.allowed = allowed;
         this.own = own;
+        this.memory = new BodyMemory(budget.heapBytes() / HEAP_DIVISOR);
         this.clock = clock;
         this.random = random;
         this.meters = new PushMeters(registry);

@@ -3,6 +3,7 @@ package io.quorummq.rest.http;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.quorummq.core.credential.Credential;
+import io.quorummq.core.memory.MemoryBudget;
 import io.quorummq.core.queue.Broker;
 import io.quorummq.core.queue.Leader;
 import io.quorummq.core.queue.Queues;
@@ -30,7 +31,7 @@ final class CmqFixture implements AutoCloseable {
         broker = new InMemoryBroker(clock);
         var all = new HashMap<>(properties);
         all.putIfAbsent("port", "0");
-        var settings = RestSettings.of(all);
+        var settings = RestSettings.of(all, MemoryBudget.ofThisProcess());
         var known = new HashMap<String, Credential>();
         known.put(CREDENTIAL.secretId(), CREDENTIAL);
         for (var credential : credentials) {

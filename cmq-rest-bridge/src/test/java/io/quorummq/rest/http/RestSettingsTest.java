@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.Limits;
+import io.quorummq.core.memory.MemoryBudget;
 import io.quorummq.rest.push.Networks;
 import io.quorummq.rest.request.RequestSettings;
 import java.nio.file.Path;
@@ -19,9 +20,23 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class RestSettingsTest {
+    private static final MemoryBudget LARGE_HEAP = new MemoryBudget(2_000_000_000);
+
+    @ParameterizedTest
+    @CsvSource({"256, 4026, 2684, 1342, 16", "1024, 16105, 10737, 5368, 40", "65536, 30000, 20000, 10000, 64"})
+    void defaultsAreLowerOnSmallHeaps(
+            long heapMegabytes, int connections, int longPolls, int waiting, long bodyMegabytes) {
+        var settings = RestSettings.of(Map.of(), new MemoryBudget(heapMegabytes << 20));
+
+        assertThat(settings.maxConnections()).isEqualTo(connections);
+        assertThat(settings.requests().maxLongPolls()).isEqualTo(longPolls);
+        assertThat(settings.requests().maxWaitingRequests()).isEqualTo(waiting);
+        assertThat(settings.maxBodyMemoryBytes() >> 20).isEqualTo(bodyMegabytes);
+    }
+
     @Test
     void everyDefaultIsPinned() {
-        assertThat(RestSettings.of(Map.of()))
+        assertThat(RestSettings.of(Map.of(), LARGE_HEAP))
                 .isEqualTo(new RestSettings(
                         List.of(new Endpoint(false, "127.0.0.1", 8080)),
                         OptionalInt.empty(),
@@ -32,6 +47,7 @@ final class RestSettingsTest {
                         65_536,
                         1_048_576,
                         67_108_864,
+                        80_000_000,
                         Duration.ofMinutes(1),
                         Duration.ofSeconds(30),
                         Duration.ofHours(2),
@@ -58,6 +74,7 @@ final class RestSettingsTest {
                 Map.entry("max-header-bytes", "2000"),
                 Map.entry("max-request-bytes", "3000"),
                 Map.entry("max-body-memory-bytes", "4000000"),
+                Map.entry("max-response-memory-bytes", "5000000"),
                 Map.entry("idle-timeout-seconds", "50"),
                 Map.entry("request-timeout-seconds", "10"),
                 Map.entry("timestamp-window-seconds", "300"),
@@ -69,7 +86,7 @@ final class RestSettingsTest {
                 Map.entry("max-delay-seconds", "3600"),
                 Map.entry("strict-names", "true"));
 
-        assertThat(RestSettings.of(all))
+        assertThat(RestSettings.of(all, LARGE_HEAP))
                 .isEqualTo(new RestSettings(
                         List.of(
                                 new Endpoint(false, "0.0.0.0", 1),
@@ -84,6 +101,7 @@ final class RestSettingsTest {
                         2000,
                         3000,
                         4_000_000,
+                        5_000_000,
                         Duration.ofSeconds(50),
                         Duration.ofSeconds(10),
                         Duration.ofMinutes(5),
@@ -109,7 +127,7 @@ final class RestSettingsTest {
             """)
     void badValuesAreRefusedByName(String key, String value, String message) {
         assertThatExceptionOfType(ConfigurationException.class)
-                .isThrownBy(() -> RestSettings.of(Map.of(key, value)))
+                .isThrownBy(() -> RestSettings.of(Map.of(key, value), LARGE_HEAP))
                 .withMessageContaining(message);
     }
 }

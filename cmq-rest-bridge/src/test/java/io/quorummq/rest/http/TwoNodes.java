@@ -4,6 +4,7 @@ package io.quorummq.rest.http;
 import static io.quorummq.rest.http.CmqFixture.CREDENTIAL;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.quorummq.core.memory.MemoryBudget;
 import io.quorummq.core.queue.Broker;
 import io.quorummq.core.queue.Leader;
 import io.quorummq.core.queue.Queues;
@@ -81,7 +82,7 @@ final class TwoNodes implements AutoCloseable {
         Node(Map<String, String> properties) {
             var all = new HashMap<>(properties);
             all.putIfAbsent("port", "0");
-            var settings = RestSettings.of(all);
+            var settings = RestSettings.of(all, MemoryBudget.ofThisProcess());
             requests = new Requests(
                     settings.requests(),
                     new Queues(this::broker, settings.limits()),

@@ -32,6 +32,10 @@ public record MemoryBudget(long heapBytes) {
         CONNECTIONS(14),
         /** Message groups, idle MQTT sessions, and what is cached for the address names that clients use. */
         CLIENT_STATE(3),
+        /** Bodies of CMQ requests that are being read or processed. */
+        REQUEST_BODIES(4),
+        /** Responses to CMQ requests that their clients have not yet read. */
+        RESPONSES(4),
         /** The ids by which duplicate messages are detected. */
         DUPLICATE_IDS(4);
 

@@ -20,6 +20,7 @@ import org.eclipse.jetty.server.AbstractConnectionFactory;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.HttpConfiguration;
 import org.eclipse.jetty.server.HttpConnectionFactory;
+import org.eclipse.jetty.server.NetworkConnectionLimit;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.server.Server;
@@ -39,6 +40,10 @@ public final class AdminServer implements AutoCloseable {
     private static final int IDLE_MILLIS_MAX = 30_000;
     private static final int HEADER_BYTES_MAX = 8 << 10;
     private static final int WAITING_CONNECTIONS_MAX = 64;
+    private static final int CONNECTIONS_MAX = 512;
+
+    /** At the connection limit, idle connections make room quickly, so that health probes get through. */
+    private static final int IDLE_MILLIS_AT_LIMIT = 1000;
 
     private final AdminSettings settings;
     private final ServerConnector plain;
@@ -81,6 +86,7 @@ public final class AdminServer implements AutoCloseable {
         var http = new HttpConfiguration();
         http.setSendServerVersion(false);
         http.setRequestHeaderSize(HEADER_BYTES_MAX);
+        http.setHeaderCacheSize(0); // the cache takes 100 KB for each connection
         var connector = new ServerConnector(
                 server, 1, 1, AbstractConnectionFactory.getFactories(tls, new HttpConnectionFactory(http)));
         connector.setHost(settings.host());
@@ -88,6 +94,9 @@ public final class AdminServer implements AutoCloseable {
         connector.setIdleTimeout(IDLE_MILLIS_MAX);
         connector.setAcceptQueueSize(WAITING_CONNECTIONS_MAX);
         server.addConnector(connector);
+        var limit = new NetworkConnectionLimit(CONNECTIONS_MAX, server);
+        limit.setEndPointIdleTimeout(IDLE_MILLIS_AT_LIMIT);
+        server.addBean(limit);
         return connector;
     }
 

@@ -11,6 +11,7 @@ import io.quorummq.core.artemis.BrokerConfiguration;
 import io.quorummq.core.artemis.ConfigurationCheck;
 import io.quorummq.core.credential.CredentialException;
 import io.quorummq.core.credential.CredentialFile;
+import io.quorummq.core.memory.MemoryBudget;
 import io.quorummq.replication.ReplicationPlugin;
 import io.quorummq.replication.ReplicationSettings;
 import io.quorummq.replication.identity.ClusterConfiguration;
@@ -70,14 +71,13 @@ public final class HomeCheck {
     /** Refuses what a part of the node cannot use. */
     static void requireUsable(BrokerConfiguration configuration) {
         configuration.requireUsable();
-        ReplicationSettings.of(
-                configuration.pluginSettings(new ReplicationPlugin()),
-                Runtime.getRuntime().maxMemory());
+        var budget = MemoryBudget.ofThisProcess();
+        ReplicationSettings.of(configuration.pluginSettings(new ReplicationPlugin()), budget.heapBytes());
         try {
             AdminSettings.of(configuration.pluginSettings(new AdminPlugin()))
                     .https()
                     .ifPresent(AdminSettings.Https::tls);
-            CmqHttpServer.check(RestSettings.of(configuration.pluginSettings(new CmqBridge())));
+            CmqHttpServer.check(RestSettings.of(configuration.pluginSettings(new CmqBridge()), budget));
         } catch (EndpointException e) {
             throw new ConfigurationException(String.valueOf(e.getMessage()), e);
         }

@@ -96,7 +96,7 @@ public final class Node implements AutoCloseable {
             metrics = new Metrics(shard::broker);
             member.bindTo(metrics);
             memoryWatch.bindTo(metrics.registry());
-            var rest = RestSettings.of(configuration.pluginSettings(new CmqBridge()));
+            var rest = RestSettings.of(configuration.pluginSettings(new CmqBridge()), budget);
             var requests = new Requests(
                     rest.requests(),
                     new Queues(shard::broker, rest.limits()),
@@ -109,6 +109,7 @@ public final class Node implements AutoCloseable {
             pusher = new Pusher(
                     rest.pushAllowedNetworks(),
                     new OwnAddresses(shard::hosts),
+                    budget,
                     shard.queueClock(),
                     random,
                     metrics.registry());

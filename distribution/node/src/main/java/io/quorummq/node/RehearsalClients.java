@@ -9,6 +9,7 @@ import io.quorummq.core.Limits;
 import io.quorummq.core.artemis.BrokerConfiguration;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.HttpSignature;
+import io.quorummq.core.memory.MemoryBudget;
 import io.quorummq.core.message.Delivery;
 import io.quorummq.core.message.QueueName;
 import io.quorummq.core.queue.AttributeChanges;
@@ -79,7 +80,7 @@ final class RehearsalClients {
     }
 
     private void byCmq(QueueName name, int messages) throws Exception {
-        var settings = RestSettings.of(Map.of("host", "127.0.0.1", "port", "0"));
+        var settings = RestSettings.of(Map.of("host", "127.0.0.1", "port", "0"), MemoryBudget.ofThisProcess());
         Supplier<Optional<Broker>> active = () -> Optional.of(broker.broker());
         var queues = new Queues(active, Limits.DEFAULT);
         var queue = done(queues.create(name, AttributeChanges.none()));

@@ -33,11 +33,14 @@ public final class HalfEngine implements EnginePart, ActiveMQServerQueuePlugin {
     private static final Logger LOG = LoggerFactory.getLogger(HalfEngine.class);
     private static final long LOOK_MILLIS = 250;
 
+    /** Half messages may take one eighth of the heap. */
+    private static final int HEAP_DIVISOR = 8;
+
     private final ActiveMQServer server;
     private final EngineContext context;
     private final Room room;
     private final JmsHalves jms;
-    private final HalfMemory memory = new HalfMemory(Runtime.getRuntime().maxMemory() / 8);
+    private final HalfMemory memory;
     private final Map<Long, HalfQueue> queues = new ConcurrentHashMap<>();
     private final Map<Long, HalfMessage> loaded = new LinkedHashMap<>();
     private boolean isServing;
@@ -47,6 +50,7 @@ public final class HalfEngine implements EnginePart, ActiveMQServerQueuePlugin {
     public HalfEngine(ActiveMQServer server, EngineContext context, SendLimits limits, HeldAnswers answers) {
         this.server = server;
         this.context = context;
+        this.memory = new HalfMemory(context.budget().heapBytes() / HEAP_DIVISOR);
         this.room = new Room(server, limits);
         this.jms = new JmsHalves(
                 server,

@@ -1,0 +1,104 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.rest.http;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Clients that stop in the middle of a request or a response hold a limited amount of memory. */
+final class HttpMemoryTest {
+    private static final String MEGABYTE = "1048576";
+
+    private final CmqFixture fixture = new CmqFixture(Map.of(
+            "max-body-memory-bytes",
+            MEGABYTE,
+            "max-response-memory-bytes",
+            MEGABYTE,
+            "request-timeout-seconds",
+            "600"));
+    private final CmqCaller cmq = fixture.caller();
+    private final List<Socket> sockets = new ArrayList<>();
+
+    @AfterEach
+    void close() throws IOException {
+        closeSockets();
+        fixture.close();
+    }
+
+    @Test
+    void theOldestUnreadResponseIsDroppedForANewOne() throws IOException {
+        var body = "x".repeat(900_000);
+        cmq.call("CreateQueue", "queueName", "orders", "maxMsgSize", MEGABYTE);
+        for (var i = 0; i < 24; i++) {
+            assertThat(cmq.call("SendMessage", "queueName", "orders", "msgBody", body))
+                    .containsEntry("code", 0L);
+        }
+        var query = CmqCaller.encode(
+                cmq.signed("GET", "/v2/index.php", "BatchReceiveMessage", "queueName", "orders", "numOfMsg", "12"));
+        var request = "GET /v2/index.php?" + query + " HTTP/1.1\r\nConnection: close\r\nHost: "
+                + fixture.server.endpoints().get(0).getAuthority() + "\r\n\r\n";
+
+        var stalled = send(request);
+        assertThat(stalled.getInputStream().read()).isEqualTo('H');
+        var reading = send(request);
+
+        assertThat(reading.getInputStream().readAllBytes().length).isGreaterThan(12 * body.length());
+        assertThat(stalled.getInputStream().readAllBytes().length).isLessThan(12 * body.length());
+    }
+
+    @Test
+    void connectionsAreClosedWhenTheirLongHeadersDoNotFit() throws IOException {
+        var name = "x".repeat(60_000);
+        for (var i = 0; i < 20; i++) {
+            send("GET /?" + name);
+        }
+
+        await().atMost(Duration.ofSeconds(30))
+                .until(() -> sockets.stream().filter(HttpMemoryTest::isClosed).count() >= 10);
+        assertThat(cmq.call("ListQueue")).containsEntry("code", 0L);
+
+        closeSockets();
+        await().atMost(Duration.ofSeconds(30))
+                .ignoreExceptions()
+                .until(() ->
+                        cmq.get("/v2/index.php", "ListQueue", "padding", name).containsKey("code"));
+    }
+
+    private Socket send(String bytes) throws IOException {
+        var endpoint = fixture.server.endpoints().get(0);
+        var socket = new Socket();
+        sockets.add(socket);
+        socket.setReceiveBufferSize(64 << 10);
+        socket.setSoTimeout(30_000);
+        socket.connect(new InetSocketAddress(endpoint.getHost(), endpoint.getPort()));
+        socket.getOutputStream().write(bytes.getBytes(ISO_8859_1));
+        return socket;
+    }
+
+    private static boolean isClosed(Socket socket) {
+        try {
+            socket.setSoTimeout(1);
+            socket.getInputStream().readAllBytes();
+            return true;
+        } catch (IOException e) {
+            return !(e instanceof SocketTimeoutException);
+        }
+    }
+
+    private void closeSockets() throws IOException {
+        for (var socket : sockets) {
+            socket.close();
+        }
+    }
+}

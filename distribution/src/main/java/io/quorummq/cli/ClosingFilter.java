@@ -3,7 +3,6 @@ package io.quorummq.cli;
 
 import org.apache.logging.log4j.core.LogEvent;
 import org.apache.logging.log4j.core.config.Configuration;
-import org.apache.logging.log4j.core.config.LoggerConfig;
 import org.apache.logging.log4j.core.filter.AbstractFilter;
 import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
 
@@ -15,14 +14,7 @@ final class ClosingFilter extends AbstractFilter {
     private static final String RATIS = "org.apache.ratis";
 
     static void addTo(Configuration configuration) {
-        var known = configuration.getLoggerConfig(RATIS);
-        if (known.getName().equals(RATIS)) {
-            known.addFilter(new ClosingFilter());
-            return;
-        }
-        var own = new LoggerConfig(RATIS, null, true);
-        own.addFilter(new ClosingFilter());
-        configuration.addLogger(RATIS, own);
+        Logging.addFilter(configuration, RATIS, new ClosingFilter());
     }
 
     @Override

@@ -5,8 +5,11 @@ import io.quorummq.config.Home;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.core.Filter;
 import org.apache.logging.log4j.core.LoggerContext;
+import org.apache.logging.log4j.core.config.Configuration;
 import org.apache.logging.log4j.core.config.Configurator;
+import org.apache.logging.log4j.core.config.LoggerConfig;
 import org.slf4j.bridge.SLF4JBridgeHandler;
 
 /** Decides where the log of this process goes; to be asked before anything logs. */
@@ -27,12 +30,21 @@ public final class Logging {
         silenceInstallations();
         if (LogManager.getContext(Logging.class.getClassLoader(), false) instanceof LoggerContext context) {
             ClosingFilter.addTo(context.getConfiguration());
+            MemoryAlarmFilter.addTo(context.getConfiguration());
             context.updateLoggers();
         }
         SLF4JBridgeHandler.removeHandlersForRootLogger();
         SLF4JBridgeHandler.install();
         // what the bridge would throw away is not to be made
         Logger.getLogger("").setLevel(Level.WARNING);
+    }
+
+    /** Applies a filter to a logger and its descendants, whether or not the configuration names that logger. */
+    static void addFilter(Configuration configuration, String logger, Filter filter) {
+        if (!configuration.getLoggerConfig(logger).getName().equals(logger)) {
+            configuration.addLogger(logger, new LoggerConfig(logger, null, true));
+        }
+        configuration.getLoggerConfig(logger).addFilter(filter);
     }
 
     /** Ratis calls it an error when it has to ask for an installation again, as after each change of leader. How one goes we log ourselves. */

@@ -11,6 +11,9 @@ import org.slf4j.LoggerFactory;
  * and then rejected. A node has one alarm. One thread reports measurements to it, and any thread may read its state.
  */
 public final class MemoryAlarm {
+    /** The beginning of every {@link #reason()}. */
+    public static final String REASON_PREFIX = "the memory alarm is raised: ";
+
     private static final Logger LOG = LoggerFactory.getLogger(MemoryAlarm.class);
 
     private final MemoryAlarmSettings settings;
@@ -104,7 +107,7 @@ public final class MemoryAlarm {
 
     /** Why a request is rejected, for the error that its client receives. */
     public String reason() {
-        return "the memory alarm is raised: " + details();
+        return REASON_PREFIX + details();
     }
 
     /** The state for operators; empty unless the alarm is raised. */

@@ -14,6 +14,7 @@ import org.apache.activemq.artemis.core.protocol.core.impl.RemotingConnectionImp
 import org.apache.activemq.artemis.core.protocol.core.impl.wireformat.SessionSendContinuationMessage;
 import org.apache.activemq.artemis.core.protocol.core.impl.wireformat.SessionSendMessage;
 import org.apache.activemq.artemis.core.server.ServerSession;
+import org.apache.activemq.artemis.spi.core.protocol.AbstractRemotingConnection;
 import org.apache.activemq.artemis.utils.actors.Actor;
 
 /** The input of a core connection. Each of its sessions queues packets in an actor of its own. */
@@ -21,7 +22,10 @@ final class CoreInput extends FramedInput {
     private static final VarHandle CHANNELS = PrivateField.of(RemotingConnectionImpl.class, "channels", Map.class);
     private static final VarHandle PACKET_ACTOR =
             PrivateField.of(ServerSessionPacketHandler.class, "packetActor", Actor.class);
+    private static final VarHandle DATA_RECEIVED =
+            PrivateField.of(AbstractRemotingConnection.class, "dataReceived", boolean.class);
 
+    private final RemotingConnectionImpl connection;
     private final Map<?, ?> channels;
     private final MemoryAlarm alarm;
     private final SessionExecutors executors = new SessionExecutors();
@@ -31,6 +35,7 @@ final class CoreInput extends FramedInput {
 
     CoreInput(RemotingConnectionImpl connection, ChannelPipeline pipeline, MemoryAlarm alarm) {
         super(pipeline);
+        this.connection = connection;
         this.channels = (Map<?, ?>) CHANNELS.get(connection);
         this.alarm = alarm;
     }
@@ -61,6 +66,12 @@ final class CoreInput extends FramedInput {
     @Override
     public boolean isIdle() {
         return executors.areIdle();
+    }
+
+    /** Core clients choose their own time to live, which may be a few seconds. */
+    @Override
+    public void keepAlive() {
+        DATA_RECEIVED.setVolatile((AbstractRemotingConnection) connection, true);
     }
 
     @Override

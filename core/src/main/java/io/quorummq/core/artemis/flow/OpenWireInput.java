@@ -2,14 +2,13 @@
 package io.quorummq.core.artemis.flow;
 
 import io.netty.channel.ChannelPipeline;
+import io.quorummq.core.artemis.message.OpenWire;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.core.server.ServerSession;
 import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 
 /** The input of an OpenWire connection. Artemis queues its commands in one actor, which it limits per connection only. */
 final class OpenWireInput extends FramedInput {
-    /** Artemis sends advisories through a session of the connection that causes them. */
-    private static final String ADVISORY_PREFIX = "ActiveMQ.Advisory.";
 
     private final RemotingConnection connection;
     private final OptionalField actor;
@@ -34,7 +33,8 @@ final class OpenWireInput extends FramedInput {
 
     @Override
     public boolean canReject(ServerSession session, Message message, boolean isTransacted) {
-        if (message.getAddress().startsWith(ADVISORY_PREFIX)) {
+        // Artemis sends advisories through a session of the connection that causes them
+        if (message.getAddress().startsWith(OpenWire.ADVISORY_PREFIX)) {
             return false;
         }
         var command = OptionalField.read(OptionalField.read(connection, "context"), "lastCommand");

@@ -21,6 +21,9 @@ interface ProtocolInput {
     /** The bytes of frames or messages that are not yet complete. */
     long partialBytes();
 
+    /** Keeps the connection from timing out while the broker does not read its heartbeats. */
+    default void keepAlive() {}
+
     /** False while Artemis itself has paused the connection. */
     default boolean allowsReading() {
         return true;

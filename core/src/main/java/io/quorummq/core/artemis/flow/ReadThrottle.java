@@ -197,6 +197,9 @@ final class ReadThrottle extends ChannelDuplexHandler {
     }
 
     private void check(Duration previousDelay) {
+        if (isPaused && unroutedBytes > 0) {
+            input.keepAlive();
+        }
         if (hasTurn && isPaused) {
             progressNanos = nanoTicker.getAsLong();
         } else if (hasTurn && nanoTicker.getAsLong() - progressNanos > STALL_MAX.toNanos()) {

@@ -2,10 +2,12 @@
 package io.quorummq.core.artemis.limit;
 
 import io.quorummq.core.CmqError;
+import io.quorummq.core.artemis.message.OpenWire;
 import io.quorummq.core.artemis.part.InternalQueues;
 import io.quorummq.core.limit.Limit;
 import io.quorummq.core.memory.MemoryAlarm;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
@@ -25,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  * are stored, declared in {@code broker.xml} or needed by the broker itself are never rejected.
  */
 public final class QueueLimit implements ActiveMQServerAddressPlugin, ActiveMQServerBindingPlugin {
+    /** OpenWire and MQTT clients need queues on these addresses to connect and to acknowledge, also during a memory alarm. */
+    private static final List<String> PROTOCOL_PREFIXES = List.of(OpenWire.ADVISORY_PREFIX, "$sys.mqtt.");
+
     private final ActiveMQServer server;
     private final long max;
     private final MemoryAlarm alarm;
@@ -92,21 +97,21 @@ public final class QueueLimit implements ActiveMQServerAddressPlugin, ActiveMQSe
     /** Rejects a queue that does not exist and does not fit. For queues of clients, which cannot claim an exemption. */
     public void requireRoom(QueueConfiguration queue, String client) throws ActiveMQException {
         if (queue.getName() != null && server.getPostOffice().getBinding(queue.getName()) == null) {
-            admit(isUnbound(queue.getAddress()) ? 0 : 1, client);
+            admit(queue.getAddress(), isUnbound(queue.getAddress()) ? 0 : 1, client);
         }
     }
 
     /** Rejects an address that does not exist and does not fit. */
     public void requireRoomForAddress(SimpleString address, String client) throws ActiveMQException {
         if (server.getAddressInfo(address) == null) {
-            admit(1, client);
+            admit(address, 1, client);
         }
     }
 
     /** Rejects, with the given error of the CMQ API, one more queue or subscription on this address if it does not fit. */
     public void requireRoomAt(SimpleString address, CmqError error) {
         try {
-            admit(isUnbound(address) ? 0 : 1, "a request of the CMQ API");
+            admit(address, isUnbound(address) ? 0 : 1, "a request of the CMQ API");
         } catch (ActiveMQException rejected) {
             // callers retry an internal error, and the alarm clears by itself
             throw (alarm.isRaised() ? CmqError.INTERNAL_ERROR : error).explained(String.valueOf(rejected.getMessage()));
@@ -125,8 +130,8 @@ public final class QueueLimit implements ActiveMQServerAddressPlugin, ActiveMQSe
      *
      * @param added by how much the count would grow: zero for the first queue of an existing address
      */
-    private void admit(int added, String client) throws ActiveMQException {
-        if (alarm.isRaised()) {
+    private void admit(SimpleString address, int added, String client) throws ActiveMQException {
+        if (alarm.isRaised() && PROTOCOL_PREFIXES.stream().noneMatch(address.toString()::startsWith)) {
             throw new LimitExceededException("New queues and addresses are rejected because " + alarm.reason());
         }
         if (added > 0 && used() + added > max) {

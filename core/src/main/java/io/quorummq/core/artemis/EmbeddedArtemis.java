@@ -18,6 +18,7 @@ import io.quorummq.core.artemis.delay.DelayEngine;
 import io.quorummq.core.artemis.flow.IncomingFlow;
 import io.quorummq.core.artemis.half.HalfEngine;
 import io.quorummq.core.artemis.limit.LimitEngine;
+import io.quorummq.core.artemis.limit.OpenWireErrors;
 import io.quorummq.core.artemis.management.ManagementEngine;
 import io.quorummq.core.artemis.message.BodySize;
 import io.quorummq.core.artemis.part.EnginePart;
@@ -161,7 +162,12 @@ public final class EmbeddedArtemis implements AutoCloseable {
                 new CommittedSends(),
                 new FederatedMessages(server),
                 incomingFlow,
-                new AmqpConnections(Refusals::refuse, settings.readCoalescing(), server.admission()::ratesOf));
+                new AmqpConnections(
+                        Refusals::refuse,
+                        settings.readCoalescing(),
+                        server.admission()::ratesOf,
+                        context.part(LimitEngine.class),
+                        context.budget()));
     }
 
     /**
@@ -180,6 +186,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
         var unsafe = new UnsafeMessages(new BodySize(context.budget()).convertedBytesMax());
         server.getServiceRegistry().addIncomingInterceptor(unsafe);
         server.openWireClients().interceptor(unsafe).ifPresent(server.getServiceRegistry()::addIncomingInterceptor);
+        OpenWireErrors.interceptor().ifPresent(server.getServiceRegistry()::addOutgoingInterceptor);
         server.registerBrokerPlugins(rules(unsafe));
         context.parts().forEach(part -> server.registerBrokerPlugins(part.plugins()));
         try {

@@ -154,6 +154,7 @@ final class EngineServer extends SessionServer {
     @Override
     public void completeActivation(boolean replicated) throws Exception {
         earlyClients.stopListening();
+        context.part(LimitEngine.class).watchAcceptors();
         super.completeActivation(replicated);
     }
 

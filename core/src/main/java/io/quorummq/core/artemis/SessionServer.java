@@ -61,6 +61,7 @@ abstract class SessionServer extends ActiveMQServerImpl {
         var user = super.validateUser(username, password, connection, securityDomain);
         if (connection != null) {
             admission.connect(username, connection);
+            admission.limits().logIn(connection);
         }
         return user;
     }
@@ -101,6 +102,7 @@ abstract class SessionServer extends ActiveMQServerImpl {
                 autoCreateQueues,
                 operationContext,
                 prefixes));
+        var usage = admission.limits().openSession(connection, callback != null);
         newcomer.set(username);
         try {
             return registered(new TenantSession(
@@ -121,7 +123,11 @@ abstract class SessionServer extends ActiveMQServerImpl {
                     prefixes,
                     securityDomain,
                     isLegacyProducer,
-                    admission));
+                    admission,
+                    usage));
+        } catch (Exception e) {
+            usage.close();
+            throw e;
         } finally {
             newcomer.remove();
         }

@@ -30,6 +30,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -37,6 +38,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
 import org.apache.activemq.artemis.jms.client.ActiveMQXAConnectionFactory;
@@ -113,6 +115,19 @@ public final class TestEngine implements AutoCloseable {
     /** With a {@code broker.xml} that an operator has written on. */
     static TestEngine edited(Path home, UnaryOperator<String> edit) {
         return new TestEngine(home, "", EngineSettings.DEFAULT, InstantSource.system(), edit);
+    }
+
+    /** With these properties of {@code QueuePlugin}, as {@code key=value}, and with STOMP and MQTT. */
+    static TestEngine limited(Path home, String... properties) {
+        var values = Arrays.stream(properties)
+                .map(property -> property.split("=", 2))
+                .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1]));
+        return new TestEngine(
+                home,
+                "",
+                EngineSettings.of(values),
+                InstantSource.system(),
+                xml -> xml.replace("CORE,AMQP", "CORE,AMQP,STOMP,MQTT"));
     }
 
     /** Local files, unless a build runs the tests over another storage. */

@@ -1,8 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.amqp;
 
+import io.quorummq.core.artemis.limit.LimitEngine;
 import io.quorummq.core.artemis.tenant.SendRates;
+import io.quorummq.core.memory.MemoryBudget;
 import java.time.Duration;
+import java.util.concurrent.Semaphore;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import org.apache.activemq.artemis.api.core.SimpleString;
@@ -19,6 +22,8 @@ public final class AmqpConnections implements ActiveMQServerConnectionPlugin {
     private final BiConsumer<ServerConsumer, MessageReference> refusals;
     private final Duration coalescing;
     private final BiFunction<RemotingConnection, @Nullable SimpleString, SendRates> rates;
+    private final LimitEngine limits;
+    private final Semaphore busyConnections;
 
     /**
      * @param refusals learns which messages a consumer gives back and does not want again
@@ -27,7 +32,11 @@ public final class AmqpConnections implements ActiveMQServerConnectionPlugin {
     public AmqpConnections(
             BiConsumer<ServerConsumer, MessageReference> refusals,
             Duration coalescing,
-            BiFunction<RemotingConnection, @Nullable SimpleString, SendRates> rates) {
+            BiFunction<RemotingConnection, @Nullable SimpleString, SendRates> rates,
+            LimitEngine limits,
+            MemoryBudget budget) {
+        this.limits = limits;
+        this.busyConnections = FrameBuffers.busyConnections(budget);
         this.rates = rates;
         this.coalescing = coalescing;
         this.refusals = refusals;
@@ -43,6 +52,15 @@ public final class AmqpConnections implements ActiveMQServerConnectionPlugin {
             context.addEventHandler(new LinkRouting(context, address -> rates.apply(connection, address)));
             context.addEventHandler(new Transactions(context));
             context.addEventHandler(new IdleTimeouts(context));
+            var usage = limits.of(connection);
+            var endpoints = new EndpointLimits(context, usage, limits.transactions());
+            context.addEventHandler(endpoints);
+            usage.whenClosed(() -> context.runLater(endpoints::releaseAll));
+            if (context.getSaslClientFactory() == null
+                    && amqp.getTransportConnection() instanceof NettyConnection netty) {
+                context.addEventHandler(
+                        new FrameBuffers(context.getHandler().getTransport(), netty.getChannel(), busyConnections));
+            }
             if (!coalescing.isZero() && amqp.getTransportConnection() instanceof NettyConnection netty) {
                 context.addEventHandler(new ReadCoalescing(context, netty.getChannel(), coalescing));
             }

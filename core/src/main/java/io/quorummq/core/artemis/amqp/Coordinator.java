@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.amqp;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPSessionCallback;
 import org.apache.activemq.artemis.protocol.amqp.exceptions.ActiveMQAMQPException;
 import org.apache.activemq.artemis.protocol.amqp.proton.ProtonDeliveryHandler;
@@ -40,6 +41,11 @@ final class Coordinator implements ProtonDeliveryHandler {
                 && !undecided.contains(current)) {
             undecided.add(current);
         }
+    }
+
+    /** The transaction that was declared last, unless it is decided. */
+    Optional<ProtonTransactionImpl> latest() {
+        return undecided.isEmpty() ? Optional.empty() : Optional.of(undecided.get(undecided.size() - 1));
     }
 
     @Override

@@ -7,8 +7,17 @@ import org.apache.activemq.artemis.protocol.amqp.exceptions.ActiveMQAMQPResource
 public final class LimitExceededException extends ActiveMQAMQPResourceLimitExceededException {
     private static final long serialVersionUID = 1L;
 
-    LimitExceededException(String message) {
-        super(message);
+    LimitExceededException(String reason) {
+        super(reason);
+    }
+
+    /** The text for the client. */
+    public String reason() {
+        return String.valueOf(getMessage());
+    }
+
+    LimitExceededException withConsequence(String sentence) {
+        return new LimitExceededException(reason() + ". " + sentence);
     }
 
     /** Artemis logs the exception; a stack trace would tell the operator nothing. */

@@ -35,6 +35,24 @@ public final class PrivateField {
         }
     }
 
+    /** For a field that is final, or whose type is not public. */
+    public static Field writable(Class<?> owner, String name) {
+        try {
+            return accessible(owner, name);
+        } catch (NoSuchFieldException e) {
+            throw new IllegalStateException(owner.getName() + " has no field " + name, e);
+        }
+    }
+
+    /** Reads a field from {@link #writable}. */
+    public static Object get(Field field, Object owner) {
+        try {
+            return field.get(owner);
+        } catch (IllegalAccessException e) {
+            throw new IllegalStateException("Failed to read " + field, e);
+        }
+    }
+
     private static Field accessible(Class<?> owner, String name) throws NoSuchFieldException {
         var field = owner.getDeclaredField(name);
         field.setAccessible(true);

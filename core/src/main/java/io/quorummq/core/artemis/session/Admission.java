@@ -47,7 +47,7 @@ public final class Admission {
         return context.part(TenantEngine.class);
     }
 
-    LimitEngine limits() {
+    public LimitEngine limits() {
         return context.part(LimitEngine.class);
     }
 

@@ -3,13 +3,20 @@ package io.quorummq.core.artemis.session;
 
 import io.quorummq.core.CmqException;
 import io.quorummq.core.artemis.half.JmsHalves;
+import io.quorummq.core.artemis.limit.LimitExceededException;
+import io.quorummq.core.artemis.limit.OpenTransaction;
+import io.quorummq.core.artemis.limit.OpenTransactions;
+import io.quorummq.core.artemis.limit.SessionUsage;
 import io.quorummq.core.artemis.send.Refusal;
 import io.quorummq.core.artemis.tenant.Owners;
+import io.quorummq.core.limit.Limit;
 import io.quorummq.core.thread.Calls;
 import io.quorummq.core.thread.Unattended;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import javax.transaction.xa.XAException;
+import javax.transaction.xa.Xid;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.AutoCreateResult;
 import org.apache.activemq.artemis.api.core.Message;
@@ -17,12 +24,14 @@ import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.api.core.client.ClientSession;
+import org.apache.activemq.artemis.core.exception.ActiveMQXAException;
 import org.apache.activemq.artemis.core.persistence.OperationContext;
 import org.apache.activemq.artemis.core.postoffice.RoutingStatus;
 import org.apache.activemq.artemis.core.server.ActiveMQMessageBundle;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.AddressQueryResult;
 import org.apache.activemq.artemis.core.server.BindingQueryResult;
+import org.apache.activemq.artemis.core.server.LargeServerMessage;
 import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.core.server.QueueQueryResult;
 import org.apache.activemq.artemis.core.server.RoutingContext;
@@ -45,6 +54,10 @@ import org.jspecify.annotations.Nullable;
 public final class TenantSession extends ServerSessionImpl {
     private final Admission admission;
     private final SessionNames names;
+    private final SessionUsage usage;
+
+    /** Whether this is the session on which an OpenWire connection begins its transactions. False during construction. */
+    private final boolean beginsOpenWireTransactions;
 
     /** As Artemis makes its own. */
     public TenantSession(
@@ -65,7 +78,8 @@ public final class TenantSession extends ServerSessionImpl {
             Map<SimpleString, RoutingType> prefixes,
             String securityDomain,
             boolean isLegacyProducer,
-            Admission admission)
+            Admission admission,
+            SessionUsage usage)
             throws Exception {
         super(
                 name,
@@ -87,6 +101,8 @@ public final class TenantSession extends ServerSessionImpl {
                 securityDomain,
                 isLegacyProducer);
         this.admission = admission;
+        this.usage = usage;
+        this.beginsOpenWireTransactions = callback == null && usage.isOpenWire();
         this.names = new SessionNames(
                 server, admission.security(), username, admission.security().tenantOf(username));
     }
@@ -157,6 +173,9 @@ public final class TenantSession extends ServerSessionImpl {
         var isClaimed = admission.tenants().claim(bare, names.tenant());
         return making(bare, () -> {
             admission.limits().queues().requireRoomForAddress(bare, remotingConnection.getRemoteAddress());
+            if ((isClaimed || address.isTemporary()) && server.getAddressInfo(bare) == null) {
+                usage.connection().addQueue(bare);
+            }
             if (address.getRoutingTypes().contains(RoutingType.MULTICAST)) {
                 admission.tenants().requireRoomForTopic(bare);
             }
@@ -195,6 +214,9 @@ public final class TenantSession extends ServerSessionImpl {
         var bare = QueueConfiguration.of(queue).setName(name).setAddress(address);
         admission.limits().queues().requireRoom(bare, remotingConnection.getRemoteAddress());
         admission.tenants().requireRoom(bare);
+        if ((queue.isTemporary() || !queue.isDurable()) && server.locateQueue(name) == null) {
+            usage.connection().addQueue(name);
+        }
         return queue;
     }
 
@@ -206,6 +228,8 @@ public final class TenantSession extends ServerSessionImpl {
             return make.call();
         } catch (CmqException tooMany) {
             throw new Refusal(tooMany.message());
+        } catch (LimitExceededException tooMany) {
+            throw usage.connection().reported(tooMany);
         } finally {
             admission.tenants().release(address);
         }
@@ -227,8 +251,34 @@ public final class TenantSession extends ServerSessionImpl {
             Integer credits,
             boolean enforceSecurity)
             throws Exception {
-        return super.createConsumer(
-                id, existing(queue), filter, priority, browseOnly, supportLargeMessage, credits, enforceSecurity);
+        var name = existing(queue);
+        usage.addConsumer(id);
+        try {
+            return super.createConsumer(
+                    id, name, filter, priority, browseOnly, supportLargeMessage, credits, enforceSecurity);
+        } finally {
+            if (locateConsumer(id) == null) {
+                usage.removeLink(id);
+            }
+        }
+    }
+
+    @Override
+    public boolean removeConsumer(long id) throws Exception {
+        usage.removeLink(id);
+        return super.removeConsumer(id);
+    }
+
+    @Override
+    public void addProducer(String name, String protocol, String address) {
+        usage.addProducer(name);
+        super.addProducer(name, protocol, address);
+    }
+
+    @Override
+    public void removeProducer(String name) {
+        usage.removeLink(name);
+        super.removeProducer(name);
     }
 
     private SimpleString existing(SimpleString queue) throws ActiveMQException {
@@ -258,7 +308,8 @@ public final class TenantSession extends ServerSessionImpl {
     /** A core client that is ahead of a rate gets its credit later. */
     @Override
     public void requestProducerCredits(SimpleString address, int credits) throws Exception {
-        if (!reaches(address)) {
+        // Artemis would create a paging store for an address that does not exist, and never delete it.
+        if (!reaches(address) || getAddress(CompositeAddress.extractAddressName(address)) == null) {
             callback.sendProducerCreditsMessage(credits, address);
             return;
         }
@@ -280,6 +331,44 @@ public final class TenantSession extends ServerSessionImpl {
 
     @Override
     public synchronized RoutingStatus send(
+            @Nullable Transaction tx,
+            @Nullable SimpleString address,
+            RoutingType routing,
+            Message message,
+            boolean direct,
+            String sender,
+            boolean noAutoCreateQueue,
+            RoutingContext context)
+            throws Exception {
+        try {
+            usage.requireCounted(sender);
+        } catch (LimitExceededException tooMany) {
+            throw refused(tx, usage.connection().reported(tooMany));
+        }
+        if (tx == null || autoCommitSends) {
+            return route(tx, address, routing, message, direct, sender, noAutoCreateQueue, context);
+        }
+        var open = track(tx);
+        return open.perform(() -> {
+            var failure = open.failure();
+            return failure.isPresent()
+                    ? discard(message, failure.get())
+                    : route(tx, address, routing, message, direct, sender, noAutoCreateQueue, context);
+        });
+    }
+
+    /** A core client learns the reason when it commits. An error for each of its messages would only be logged. */
+    private RoutingStatus discard(Message message, LimitExceededException reason) throws Exception {
+        if (message instanceof LargeServerMessage large) {
+            large.deleteFile();
+        }
+        if (!usage.isCore()) {
+            throw usage.connection().reported(reason);
+        }
+        return RoutingStatus.OK;
+    }
+
+    private RoutingStatus route(
             @Nullable Transaction tx,
             @Nullable SimpleString address,
             RoutingType routing,
@@ -321,5 +410,91 @@ public final class TenantSession extends ServerSessionImpl {
             in.markAsRollbackOnly(reason);
         }
         return reason;
+    }
+
+    private OpenTransaction track(Transaction transaction) {
+        return admission.limits().transactions().track(transaction, usage.connection());
+    }
+
+    @Override
+    public List<Long> acknowledge(long consumer, long message) throws Exception {
+        return acknowledging(() -> super.acknowledge(consumer, message));
+    }
+
+    @Override
+    public void individualAcknowledge(long consumer, long message) throws Exception {
+        acknowledging(() -> {
+            super.individualAcknowledge(consumer, message);
+            return message;
+        });
+    }
+
+    /** Sessions that commit their sends at once use a transaction only to batch acknowledgements. */
+    private <T> T acknowledging(Callable<T> acknowledgement) throws Exception {
+        var current = tx;
+        return current == null || autoCommitSends || autoCommitAcks
+                ? acknowledgement.call()
+                : track(current).perform(acknowledgement);
+    }
+
+    @Override
+    public Transaction newTransaction() {
+        var created = super.newTransaction();
+        if (beginsOpenWireTransactions && !isClosed()) {
+            track(created);
+        }
+        return created;
+    }
+
+    @Override
+    public synchronized void xaStart(Xid xid) throws Exception {
+        super.xaStart(xid);
+        var started = tx;
+        var failure = track(started).failure();
+        if (failure.isPresent()) {
+            tx = null;
+            server.getResourceManager().removeTransaction(xid, remotingConnection);
+            started.rollback();
+            throw failure.get();
+        }
+    }
+
+    /** For any other error than an XA error, the transaction manager would not know the outcome. */
+    @Override
+    public synchronized void xaCommit(Xid xid, boolean onePhase) throws Exception {
+        try {
+            super.xaCommit(xid, onePhase);
+        } catch (ActiveMQException e) {
+            if (String.valueOf(e.getMessage()).startsWith(Limit.ERROR_PREFIX)) {
+                throw new ActiveMQXAException(XAException.XA_RBROLLBACK, e.getMessage());
+            }
+            throw e;
+        }
+    }
+
+    @Override
+    public synchronized void commit() throws Exception {
+        var failure = OpenTransactions.failureOf(tx);
+        try {
+            super.commit();
+        } finally {
+            failure.ifPresent(usage.connection()::reported);
+        }
+    }
+
+    /** A core client that reattaches does not log in again. */
+    @Override
+    public void transferConnection(RemotingConnection connection) {
+        super.transferConnection(connection);
+        admission.limits().reattach(connection);
+    }
+
+    @Override
+    protected void doClose(boolean failed) throws Exception {
+        try {
+            super.doClose(failed);
+        } finally {
+            usage.close();
+        }
     }
 }

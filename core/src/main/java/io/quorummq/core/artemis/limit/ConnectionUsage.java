@@ -1,0 +1,160 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.limit;
+
+import io.netty.channel.Channel;
+import io.quorummq.core.limit.Limit;
+import io.quorummq.core.limit.ResourceLimits;
+import io.quorummq.core.thread.Unattended;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.activemq.artemis.api.core.ActiveMQException;
+import org.apache.activemq.artemis.api.core.ActiveMQSecurityException;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.remoting.impl.netty.NettyConnection;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
+
+/** Counts what one client connection holds, against the limits for a connection and for the broker. */
+public final class ConnectionUsage {
+    /** Artemis keeps a little memory for each rejected request until its connection closes. */
+    private static final int REJECTIONS_MAX = 100;
+
+    /** Lets the last error reach the client. */
+    private static final Duration CLOSE_DELAY = Duration.ofMillis(100);
+
+    private final ActiveMQServer server;
+    private final RemotingConnection connection;
+    private final ResourceLimits limits;
+    private final Rejections rejections;
+    private final Counts ofBroker;
+    private final Counts own;
+    private final AtomicInteger rejected = new AtomicInteger();
+
+    /** The names of its temporary and non-durable queues and addresses; some may have been deleted since. */
+    private final Set<SimpleString> queues = ConcurrentHashMap.newKeySet();
+
+    private boolean isLoggedIn;
+
+    ConnectionUsage(
+            ActiveMQServer server,
+            RemotingConnection connection,
+            ResourceLimits limits,
+            Rejections rejections,
+            Counts ofBroker) {
+        this.server = server;
+        this.connection = connection;
+        this.limits = limits;
+        this.rejections = rejections;
+        this.ofBroker = ofBroker;
+        this.own = new Counts(limits);
+    }
+
+    /** Counts the connection, once, until it closes. */
+    synchronized void logIn() throws ActiveMQException {
+        if (isLoggedIn) {
+            return;
+        }
+        var isMqtt = ErrorFrames.isMqtt(connection.getProtocolName());
+        try {
+            if (isMqtt) {
+                acquire(Resource.SESSION); // its only session cannot be rejected safely later
+                release(Resource.SESSION);
+            }
+            if (!ofBroker.tryIncrement(Limit.CONNECTIONS)) {
+                throw reject(Limit.CONNECTIONS);
+            }
+        } catch (LimitExceededException e) {
+            countRejection();
+            channel().ifPresent(channel -> ErrorFrames.send(connection.getProtocolName(), channel, e, true));
+            // The client has its error already; Artemis would log any other exception for each MQTT client.
+            throw isMqtt ? new ActiveMQSecurityException(e.reason()) : e;
+        }
+        isLoggedIn = true;
+        whenClosed(() -> ofBroker.add(Limit.CONNECTIONS, -1));
+    }
+
+    /** Counts one more; the caller must {@link #release} it. */
+    public void acquire(Resource resource) throws LimitExceededException {
+        if (!own.tryIncrement(resource.ofConnection())) {
+            throw reject(resource.ofConnection());
+        }
+        if (!ofBroker.tryIncrement(resource.ofBroker())) {
+            own.add(resource.ofConnection(), -1);
+            throw reject(resource.ofBroker());
+        }
+    }
+
+    public void release(Resource resource) {
+        own.add(resource.ofConnection(), -1);
+        ofBroker.add(resource.ofBroker(), -1);
+    }
+
+    /** Notes a rejected request that leaves memory behind, and closes a connection that has made too many. */
+    public void countRejection() {
+        if (rejected.incrementAndGet() == REJECTIONS_MAX) {
+            Unattended.after(server.getScheduledPool(), CLOSE_DELAY, this::close);
+        }
+    }
+
+    /** Counts a temporary or non-durable queue or address that is about to be created; a queue and its address count once. */
+    public void addQueue(SimpleString name) throws LimitExceededException {
+        var max = limits.max(Limit.CONNECTION_QUEUES);
+        if (!queues.contains(name) && queues.size() >= max && countQueues() >= max) {
+            throw reject(Limit.CONNECTION_QUEUES);
+        }
+        queues.add(name);
+    }
+
+    /** Looking the names up covers every way in which a queue can be deleted. */
+    private long countQueues() {
+        queues.removeIf(name -> server.locateQueue(name) == null && server.getAddressInfo(name) == null);
+        return queues.size();
+    }
+
+    long used(Limit limit) {
+        return limit == Limit.CONNECTION_QUEUES ? countQueues() : own.get(limit);
+    }
+
+    LimitExceededException reject(Limit limit) {
+        return rejections.reject(limit, connection.getRemoteAddress());
+    }
+
+    /** Sends the error to a client whose protocol Artemis would answer without it, and returns it. */
+    public LimitExceededException reported(LimitExceededException error) {
+        channel().ifPresent(channel -> ErrorFrames.send(connection.getProtocolName(), channel, error, false));
+        return error;
+    }
+
+    /** Runs the action once when the connection has closed, or at once if it is closed already. */
+    public void whenClosed(Runnable action) {
+        var channel = channel();
+        if (channel.isPresent()) {
+            var unused = channel.get().closeFuture().addListener(closed -> action.run());
+        } else {
+            var isDone = new AtomicBoolean();
+            connection.addCloseListener(() -> {
+                if (!isDone.getAndSet(true)) {
+                    action.run();
+                }
+            });
+        }
+    }
+
+    private void close() {
+        connection.getTransportConnection().forceClose();
+    }
+
+    RemotingConnection connection() {
+        return connection;
+    }
+
+    Optional<Channel> channel() {
+        return connection.getTransportConnection() instanceof NettyConnection netty
+                ? Optional.of(netty.getChannel())
+                : Optional.empty();
+    }
+}

@@ -1,0 +1,73 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.limit;
+
+import io.quorummq.core.artemis.part.PrivateField;
+import io.quorummq.core.artemis.storage.Operation;
+import java.lang.invoke.VarHandle;
+import java.lang.reflect.Field;
+import java.util.List;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.transaction.Transaction;
+import org.apache.activemq.artemis.core.transaction.TransactionOperation;
+import org.apache.activemq.artemis.core.transaction.TransactionPropertyIndexes;
+import org.apache.activemq.artemis.core.transaction.impl.TransactionImpl;
+import org.apache.activemq.artemis.protocol.amqp.proton.transaction.ProtonTransactionImpl;
+
+/**
+ * Undoes the work of a transaction that is marked rollback-only, and leaves it empty and still marked. Its memory is released at
+ * once, and its client is told the reason when it commits. Artemis alone would either keep the memory until then, or forget the
+ * reason and even report a successful XA prepare.
+ */
+final class EarlyRollback {
+    private static final VarHandle LOCK = PrivateField.of(TransactionImpl.class, "timeoutLock", Object.class);
+    private static final VarHandle OPERATIONS = PrivateField.of(TransactionImpl.class, "operations", List.class);
+    private static final VarHandle IS_STORED =
+            PrivateField.of(TransactionImpl.class, "containsPersistent", boolean.class);
+    private static final Field ID = PrivateField.writable(TransactionImpl.class, "id");
+
+    private EarlyRollback() {}
+
+    /** No message may be sent or acknowledged in the transaction meanwhile. For AMQP, call it on the connection's thread. */
+    static void perform(ActiveMQServer server, Transaction tx) throws Exception {
+        var storage = server.getStorageManager();
+        var operation = new Operation(server);
+        var storageLock = storage.closeableReadLock();
+        try (operation;
+                storageLock) {
+            synchronized ((Object) LOCK.get(tx)) {
+                if (tx.getState() != Transaction.State.ROLLBACK_ONLY) {
+                    return; // the client has ended it
+                }
+                if (tx instanceof ProtonTransactionImpl amqp) {
+                    amqp.getDeliveries()
+                            .values()
+                            .forEach(delivery -> delivery.getA().settle());
+                    amqp.getDeliveries().clear();
+                }
+                var operations = tx.getAllOperations();
+                var kept =
+                        operations.stream().filter(EarlyRollback::belongsToEnd).toList();
+                operations.removeIf(EarlyRollback::belongsToEnd);
+                OPERATIONS.set(tx, operations);
+                try {
+                    tx.rollback();
+                } finally {
+                    tx.setState(Transaction.State.ROLLBACK_ONLY);
+                    kept.forEach(tx::addOperation);
+                }
+                // Acknowledgements that are still on their way start a new transaction of the journal.
+                ID.setLong(tx, storage.generateID());
+                IS_STORED.set(tx, false);
+                for (var index = 1; index <= TransactionPropertyIndexes.MIRROR_DELIVERY_ASYNC; index++) {
+                    tx.putProperty(index, null);
+                }
+            }
+        }
+    }
+
+    /** OpenWire's operations make the connection forget the transaction's id. */
+    private static boolean belongsToEnd(TransactionOperation operation) {
+        return operation instanceof OpenTransaction
+                || operation.getClass().getName().contains(".OpenWireConnection$");
+    }
+}

@@ -1,0 +1,90 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.limit;
+
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFutureListener;
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
+
+/** Reports an exceeded limit to STOMP and MQTT clients and closes their connection. Artemis would send a generic error. */
+final class ErrorFrames {
+    static final String STOMP = "STOMP";
+
+    private static final int CONNACK = 0x20;
+    private static final int DISCONNECT = 0xE0;
+    private static final int QUOTA_EXCEEDED = 0x97;
+    private static final int SERVER_UNAVAILABLE = 0x03;
+    private static final int REASON_STRING = 0x1F;
+
+    private ErrorFrames() {}
+
+    /** Artemis appends the version to the name of an MQTT 5 connection's protocol. */
+    static boolean isMqtt(String protocol) {
+        return protocol.startsWith("MQTT");
+    }
+
+    /** Does nothing for other protocols. */
+    static void send(String protocol, Channel channel, LimitExceededException error, boolean isConnecting) {
+        if (STOMP.equals(protocol) || isMqtt(protocol)) {
+            var frame = STOMP.equals(protocol) ? stomp(error) : mqtt(error, isMqtt5(channel), isConnecting);
+            var unused = channel.writeAndFlush(Unpooled.wrappedBuffer(frame)).addListener(ChannelFutureListener.CLOSE);
+        }
+    }
+
+    /** The versions of STOMP escape a colon in a header differently, so the header has none. */
+    private static byte[] stomp(LimitExceededException error) {
+        var text = error.reason();
+        return ("ERROR\nmessage:" + text.replace(":", " -") + "\ncontent-type:text/plain\n\n" + text + "\0")
+                .getBytes(StandardCharsets.UTF_8);
+    }
+
+    private static byte[] mqtt(LimitExceededException error, boolean isMqtt5, boolean isConnecting) {
+        if (!isMqtt5) {
+            return isConnecting ? new byte[] {CONNACK, 2, 0, SERVER_UNAVAILABLE} : new byte[0];
+        }
+        var reason = error.reason().getBytes(StandardCharsets.UTF_8);
+        var body = new ByteArrayOutputStream();
+        if (isConnecting) {
+            body.write(0); // no session is present
+        }
+        body.write(QUOTA_EXCEEDED);
+        writeLength(body, reason.length + 3);
+        body.write(REASON_STRING);
+        body.write(reason.length >> 8);
+        body.write(reason.length);
+        body.writeBytes(reason);
+        var packet = new ByteArrayOutputStream();
+        packet.write(isConnecting ? CONNACK : DISCONNECT);
+        writeLength(packet, body.size());
+        packet.writeBytes(body.toByteArray());
+        return packet.toByteArray();
+    }
+
+    private static void writeLength(ByteArrayOutputStream out, int length) {
+        var rest = length;
+        for (; rest > 0x7F; rest >>= 7) {
+            out.write((rest & 0x7F) | 0x80);
+        }
+        out.write(rest);
+    }
+
+    /** This module does not depend on Artemis' MQTT classes. */
+    private static boolean isMqtt5(Channel channel) {
+        for (var entry : channel.pipeline()) {
+            var handler = entry.getValue();
+            if (handler.getClass().getSimpleName().equals("MQTTProtocolHandler")) {
+                try {
+                    var field = handler.getClass().getDeclaredField("session");
+                    field.setAccessible(true);
+                    var session = field.get(handler);
+                    return session.getClass().getMethod("getVersion").invoke(session) instanceof Enum<?> version
+                            && version.name().equals("MQTT_5");
+                } catch (ReflectiveOperationException e) {
+                    throw new IllegalStateException("Failed to read the MQTT version of a connection", e);
+                }
+            }
+        }
+        return false;
+    }
+}

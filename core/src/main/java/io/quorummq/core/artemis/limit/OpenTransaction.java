@@ -1,0 +1,191 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.limit;
+
+import io.quorummq.core.artemis.part.PrivateField;
+import io.quorummq.core.limit.Limit;
+import java.lang.invoke.VarHandle;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import org.apache.activemq.artemis.api.core.ActiveMQException;
+import org.apache.activemq.artemis.api.core.ActiveMQExceptionType;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.ServerConsumer;
+import org.apache.activemq.artemis.core.transaction.Transaction;
+import org.apache.activemq.artemis.core.transaction.TransactionOperationAbstract;
+import org.apache.activemq.artemis.protocol.amqp.broker.ActiveMQProtonRemotingConnection;
+import org.apache.activemq.artemis.protocol.amqp.proton.transaction.ProtonTransactionImpl;
+import org.apache.activemq.artemis.spi.core.protocol.AbstractRemotingConnection;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The memory that one transaction of a client holds, from its start until it is committed or rolled back. */
+public final class OpenTransaction extends TransactionOperationAbstract {
+    private static final Logger LOG = LoggerFactory.getLogger(OpenTransaction.class);
+    private static final VarHandle CONNECTION_EXECUTOR =
+            PrivateField.of(AbstractRemotingConnection.class, "executor", Executor.class);
+
+    private final ActiveMQServer server;
+    private final OpenTransactions all;
+    private final Transaction tx;
+
+    /** Null for a prepared transaction that was loaded from the journal. */
+    private final @Nullable ConnectionUsage owner;
+
+    private final Object workLock = new Object();
+    private final Set<ServerConsumer> consumers = ConcurrentHashMap.newKeySet(1);
+    private volatile @Nullable LimitExceededException failure;
+    private volatile boolean isEnded;
+    private boolean isCounted;
+    private long bytes;
+
+    OpenTransaction(ActiveMQServer server, OpenTransactions all, Transaction tx, @Nullable ConnectionUsage owner) {
+        this.server = server;
+        this.all = all;
+        this.tx = tx;
+        this.owner = owner;
+    }
+
+    /** Counts the transaction, or fails it if there are too many. */
+    void count() {
+        if (owner != null) {
+            try {
+                owner.acquire(Resource.TRANSACTION);
+                markCounted();
+            } catch (LimitExceededException e) {
+                owner.countRejection();
+                fail(e);
+            }
+        }
+    }
+
+    synchronized void markCounted() {
+        isCounted = true;
+    }
+
+    /** Sends or acknowledges; the transaction is not rolled back for a limit meanwhile. */
+    public <T> T perform(Callable<T> work) throws Exception {
+        synchronized (workLock) {
+            return work.call();
+        }
+    }
+
+    /** The reason why the transaction was rolled back, if it was. */
+    public Optional<LimitExceededException> failure() {
+        return Optional.ofNullable(failure);
+    }
+
+    /** Returns the new size. A failed transaction is no longer charged: it accepts no messages, and its consumers are stopped. */
+    synchronized long add(long more) {
+        if (failure == null && !isEnded) {
+            bytes += more;
+            all.addBytes(more);
+        }
+        return bytes;
+    }
+
+    synchronized long bytes() {
+        return bytes;
+    }
+
+    void addConsumer(ServerConsumer consumer) {
+        if (consumers.add(consumer) && failure != null) {
+            executor().execute(this::stopConsumers);
+        }
+    }
+
+    /** False once it is prepared, has ended or has failed. */
+    boolean canFail() {
+        return owner != null && failure == null && !isEnded && !tx.isEffective();
+    }
+
+    void fail(Limit limit) {
+        if (owner != null && canFail()) {
+            fail(owner.reject(limit));
+        }
+    }
+
+    private void fail(LimitExceededException exceeded) {
+        var reason = exceeded.withConsequence("The transaction was rolled back");
+        // First the mark: from then on, messages may be dropped without the commit succeeding.
+        tx.markAsRollbackOnly(errorOfCommit(reason));
+        if (tx.getState() == Transaction.State.ROLLBACK_ONLY) {
+            failure = reason;
+            releaseBytes();
+            executor().execute(this::rollBack);
+        }
+    }
+
+    private ActiveMQException errorOfCommit(LimitExceededException reason) {
+        return tx instanceof ProtonTransactionImpl
+                ? reason
+                : new ActiveMQException(reason.reason(), ActiveMQExceptionType.TRANSACTION_ROLLED_BACK);
+    }
+
+    /** AMQP and OpenWire acknowledge outside of {@link #perform}, so their rollback runs on the thread that acknowledges. */
+    private Executor executor() {
+        var connection = owner == null ? null : owner.connection();
+        if (connection instanceof ActiveMQProtonRemotingConnection amqp) {
+            return amqp.getAmqpConnection()::runLater;
+        }
+        return connection != null && SessionUsage.OPENWIRE.equals(connection.getProtocolName())
+                ? (Executor) CONNECTION_EXECUTOR.get(connection)
+                : server.getThreadPool();
+    }
+
+    private void rollBack() {
+        try {
+            stopConsumers();
+            synchronized (workLock) {
+                EarlyRollback.perform(server, tx);
+            }
+        } catch (Exception e) {
+            LOG.warn(
+                    "Failed to roll back a transaction that exceeded a limit. It is rolled back when its client ends it",
+                    e);
+        }
+    }
+
+    /** They would receive the same messages again and again until these are dead-lettered. */
+    private void stopConsumers() {
+        consumers.forEach(consumer -> consumer.setStarted(false));
+        if (isEnded) {
+            startConsumers();
+        }
+    }
+
+    private void startConsumers() {
+        consumers.stream().filter(consumer -> !consumer.isClosed()).forEach(consumer -> consumer.setStarted(true));
+    }
+
+    @Override
+    public void afterCommit(Transaction same) {
+        end();
+    }
+
+    @Override
+    public void afterRollback(Transaction same) {
+        end();
+        if (failure != null) {
+            executor().execute(this::startConsumers);
+        }
+    }
+
+    private synchronized void end() {
+        isEnded = true;
+        releaseBytes();
+        if (isCounted) {
+            isCounted = false;
+            all.release(owner);
+        }
+        all.remove(this);
+    }
+
+    private synchronized void releaseBytes() {
+        all.addBytes(-bytes);
+        bytes = 0;
+    }
+}

@@ -1,0 +1,185 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.limit;
+
+import io.quorummq.core.limit.Limit;
+import io.quorummq.core.limit.ResourceLimits;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import javax.transaction.xa.Xid;
+import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.postoffice.RoutingStatus;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.MessageReference;
+import org.apache.activemq.artemis.core.server.RoutingContext;
+import org.apache.activemq.artemis.core.server.ServerConsumer;
+import org.apache.activemq.artemis.core.server.impl.AckReason;
+import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerMessagePlugin;
+import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerResourcePlugin;
+import org.apache.activemq.artemis.core.settings.impl.AddressFullMessagePolicy;
+import org.apache.activemq.artemis.core.transaction.Transaction;
+import org.apache.activemq.artemis.core.transaction.TransactionOperation;
+import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
+import org.jspecify.annotations.Nullable;
+
+/** Limits the number and the memory of the transactions of clients, local and XA. */
+public final class OpenTransactions implements ActiveMQServerMessagePlugin, ActiveMQServerResourcePlugin {
+    /** The index of the transaction property that holds the {@link OpenTransaction}. */
+    private static final int PROPERTY = 1200;
+
+    /** What an acknowledgement or a paged message takes, and what any other message takes in addition to its content. */
+    private static final long ENTRY_BYTES = 500;
+
+    private static final long REFERENCE_BYTES = 128;
+
+    /** The open file of a large message. */
+    private static final long LARGE_MESSAGE_BYTES = 2048;
+
+    /** A paged message is charged this fraction of its size: consumers must read past it until its transaction ends. */
+    private static final int PAGED_SIZE_DIVISOR = 32;
+
+    private final ActiveMQServer server;
+    private final Counts ofBroker;
+    private final long bytesMax;
+    private final long brokerBytesMax;
+    private final AtomicLong brokerBytes = new AtomicLong();
+    private final Set<OpenTransaction> open = ConcurrentHashMap.newKeySet();
+
+    OpenTransactions(ActiveMQServer server, ResourceLimits limits, Counts ofBroker) {
+        this.server = server;
+        this.ofBroker = ofBroker;
+        this.bytesMax = limits.max(Limit.TRANSACTION_BYTES);
+        this.brokerBytesMax = limits.max(Limit.BROKER_TRANSACTION_BYTES);
+    }
+
+    /** Starts to track the transaction unless it is tracked already. If there are too many, it fails at once. */
+    public OpenTransaction track(Transaction tx, ConnectionUsage owner) {
+        if (tx.getProperty(PROPERTY) instanceof OpenTransaction known) {
+            return known;
+        }
+        var tracked = new OpenTransaction(server, this, tx, owner);
+        tracked.count();
+        return attach(tx, tracked);
+    }
+
+    /** The reason why the transaction was rolled back for a limit, if it was. */
+    public static Optional<LimitExceededException> failureOf(@Nullable Transaction tx) {
+        return tx != null && tx.getProperty(PROPERTY) instanceof OpenTransaction tracked
+                ? tracked.failure()
+                : Optional.empty();
+    }
+
+    private OpenTransaction attach(Transaction tx, OpenTransaction tracked) {
+        open.add(tracked);
+        tx.putProperty(PROPERTY, tracked);
+        tx.addOperation(tracked);
+        return tracked;
+    }
+
+    /** Counts the prepared transactions that are loaded from the journal. */
+    @Override
+    public void afterPutTransaction(Xid xid, Transaction tx, @Nullable RemotingConnection connection) {
+        if (tx.getState() != Transaction.State.PREPARED || tx.getProperty(PROPERTY) != null) {
+            return;
+        }
+        var tracked = new OpenTransaction(server, this, tx, null);
+        ofBroker.add(Limit.TRANSACTIONS, 1);
+        tracked.markCounted();
+        tracked.add(tx.getAllOperations().stream()
+                .map(TransactionOperation::getRelatedMessageReferences)
+                .filter(Objects::nonNull)
+                .flatMap(List::stream)
+                .mapToLong(ref -> ENTRY_BYTES + (ref.isPaged() ? 0 : ref.getMessageMemoryEstimate()))
+                .sum());
+        attach(tx, tracked);
+    }
+
+    /** Called for the copies that diverts and subscriptions route, too. */
+    @Override
+    public void afterMessageRoute(
+            Message message, RoutingContext context, boolean direct, boolean rejectDuplicates, RoutingStatus result) {
+        var tx = context.getTransaction();
+        if (tx == null || !(tx.getProperty(PROPERTY) instanceof OpenTransaction tracked)) {
+            return;
+        }
+        var references = message.getRefCount(); // none if the message was paged
+        if (message.isLargeMessage()) {
+            charge(tracked, LARGE_MESSAGE_BYTES + references * REFERENCE_BYTES);
+        } else if (references == 0) {
+            charge(tracked, ENTRY_BYTES + message.getEncodeSize() / PAGED_SIZE_DIVISOR);
+        } else {
+            charge(tracked, ENTRY_BYTES + message.getMemoryEstimate() + references * REFERENCE_BYTES);
+            if (tracked.bytes() > bytesMax / 4 || brokerBytes.get() > brokerBytesMax / 2) {
+                context.getContexListing().keySet().forEach(this::startPaging);
+            }
+        }
+    }
+
+    /** Further messages of a large transaction go to disk, so that it can be much larger than the memory that it may use. */
+    private void startPaging(SimpleString address) {
+        try {
+            var store = server.getPagingManager().getPageStore(address);
+            if (store != null && store.getAddressFullMessagePolicy() == AddressFullMessagePolicy.PAGE) {
+                store.startPaging();
+            }
+        } catch (Exception e) {
+            throw new IllegalStateException("Failed to start paging on address " + address, e);
+        }
+    }
+
+    /** The message itself is counted by its queue. */
+    @Override
+    public void messageAcknowledged(
+            @Nullable Transaction tx, MessageReference ref, AckReason reason, @Nullable ServerConsumer consumer) {
+        if (tx != null && tx.getProperty(PROPERTY) instanceof OpenTransaction tracked) {
+            if (consumer != null) {
+                tracked.addConsumer(consumer);
+            }
+            charge(tracked, ENTRY_BYTES);
+        }
+    }
+
+    private void charge(OpenTransaction tracked, long bytes) {
+        if (tracked.add(bytes) > bytesMax) {
+            tracked.fail(Limit.TRANSACTION_BYTES);
+        }
+        while (brokerBytes.get() > brokerBytesMax) {
+            var largest = open.stream()
+                    .filter(candidate -> candidate.canFail() && candidate.bytes() > 0)
+                    .max(Comparator.comparingLong(OpenTransaction::bytes));
+            if (largest.isEmpty()) {
+                return; // the rest is prepared
+            }
+            largest.get().fail(Limit.BROKER_TRANSACTION_BYTES);
+        }
+    }
+
+    void addBytes(long change) {
+        brokerBytes.addAndGet(change);
+    }
+
+    void release(@Nullable ConnectionUsage owner) {
+        if (owner == null) {
+            ofBroker.add(Limit.TRANSACTIONS, -1);
+        } else {
+            owner.release(Resource.TRANSACTION);
+        }
+    }
+
+    void remove(OpenTransaction ended) {
+        open.remove(ended);
+    }
+
+    long bytes() {
+        return brokerBytes.get();
+    }
+
+    long largestBytes() {
+        return open.stream().mapToLong(OpenTransaction::bytes).max().orElse(0);
+    }
+}

@@ -1,0 +1,128 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.limit;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelInitializer;
+import io.quorummq.core.artemis.part.PrivateField;
+import io.quorummq.core.limit.Limit;
+import io.quorummq.core.limit.ResourceLimits;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.activemq.artemis.core.protocol.ProtocolHandler;
+import org.apache.activemq.artemis.core.remoting.impl.netty.NettyAcceptor;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+
+/**
+ * Limits the sockets whose clients have not logged in, from the moment they are accepted. A new socket is never rejected, because
+ * idle ones could then lock everybody out: the oldest is closed instead. For a few seconds, sockets may also use the free part
+ * of {@code connections-max}, so that all clients can reconnect at once after a failover.
+ */
+final class UnauthenticatedConnections {
+    static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
+
+    private static final Duration GRACE_PERIOD = Duration.ofSeconds(5);
+    private static final Duration LOGIN_TIMEOUT = Duration.ofSeconds(30);
+
+    private final ActiveMQServer server;
+    private final ResourceLimits limits;
+    private final Rejections rejections;
+    private final Counts ofBroker;
+    private final InstantSource clock;
+
+    /** When each socket was accepted, the oldest first. */
+    private final Map<Channel, Long> acceptedMillis = new LinkedHashMap<>();
+
+    UnauthenticatedConnections(
+            ActiveMQServer server, ResourceLimits limits, Rejections rejections, Counts ofBroker, InstantSource clock) {
+        this.server = server;
+        this.limits = limits;
+        this.rejections = rejections;
+        this.ofBroker = ofBroker;
+        this.clock = clock;
+    }
+
+    /** Must be called before the acceptor opens. Artemis tells plugins of a socket only once it knows its protocol. */
+    void watch(NettyAcceptor acceptor) {
+        var protocols = acceptor.getProtocolHandler().getProtocolMap();
+        PrivateField.replace(
+                NettyAcceptor.class,
+                "protocolHandler",
+                acceptor,
+                new ProtocolHandler(protocols, acceptor, server.getScheduledPool()) {
+                    @Override
+                    public ChannelHandler getProtocolDecoder() {
+                        var decoder = super.getProtocolDecoder();
+                        return new ChannelInitializer<>() {
+                            @Override
+                            protected void initChannel(Channel channel) {
+                                channel.pipeline().addLast(decoder);
+                                add(channel);
+                            }
+                        };
+                    }
+                });
+    }
+
+    private void add(Channel channel) {
+        var evicted = new ArrayList<Channel>();
+        synchronized (this) {
+            acceptedMillis.put(channel, clock.millis());
+            var free = limits.max(Limit.CONNECTIONS) - ofBroker.get(Limit.CONNECTIONS);
+            removeOldest(Math.max(limits.max(Limit.UNAUTHENTICATED_CONNECTIONS), free), Long.MAX_VALUE, evicted);
+        }
+        var unused = channel.closeFuture().addListener(closed -> remove(channel));
+        evicted.forEach(this::close);
+    }
+
+    /** Called when the client has logged in or the socket has closed. */
+    synchronized void remove(Channel channel) {
+        acceptedMillis.remove(channel);
+    }
+
+    /** Closes the sockets above the limit whose grace period has ended, and those that missed the login timeout. */
+    void check() {
+        var now = clock.millis();
+        var evicted = new ArrayList<Channel>();
+        synchronized (this) {
+            removeOldest(limits.max(Limit.UNAUTHENTICATED_CONNECTIONS), now - GRACE_PERIOD.toMillis(), evicted);
+            acceptedMillis.forEach((channel, accepted) -> {
+                if (accepted <= now - LOGIN_TIMEOUT.toMillis() && !isCore(channel)) {
+                    evicted.add(channel);
+                }
+            });
+        }
+        evicted.forEach(this::close);
+    }
+
+    /** A core client logs in with its first session, which it may create long after it has connected. */
+    private boolean isCore(Channel channel) {
+        var connection = server.getRemotingService().getConnection(channel.id());
+        return connection != null && SessionUsage.CORE.equals(connection.getProtocolName());
+    }
+
+    private void removeOldest(long keep, long acceptedByMillis, List<Channel> removed) {
+        var oldestFirst = acceptedMillis.entrySet().iterator();
+        while (acceptedMillis.size() > keep) {
+            var oldest = oldestFirst.next();
+            if (oldest.getValue() > acceptedByMillis) {
+                return;
+            }
+            removed.add(oldest.getKey());
+            oldestFirst.remove();
+        }
+    }
+
+    private void close(Channel channel) {
+        rejections.reject(Limit.UNAUTHENTICATED_CONNECTIONS, String.valueOf(channel.remoteAddress()));
+        var unused = channel.close();
+    }
+
+    synchronized long size() {
+        return acceptedMillis.size();
+    }
+}

@@ -127,7 +127,7 @@ final class IncomingFlowTest {
                 // the broker may close the connection before everything is written
             }
 
-            await().atMost(Duration.ofSeconds(8))
+            await().atMost(PATIENCE)
                     .until(() -> observer.channels.size() == 1
                             && !observer.channels.get(0).isActive());
             assertThat(observer.bytes.get())

@@ -43,6 +43,10 @@ final class LiveHeap {
      */
     record Sample(long bytes, boolean isExact) {}
 
+    LiveHeap() {
+        sample(); // a full collection that ran earlier says nothing about the present
+    }
+
     /** The heap usage after the most recent collection. This is cheap and starts no collection. */
     Sample sample() {
         var count = collectionCount();

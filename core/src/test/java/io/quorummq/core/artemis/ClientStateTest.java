@@ -23,7 +23,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTStateManager;
+import org.apache.activemq.artemis.core.server.MessageReference;
+import org.apache.activemq.artemis.core.server.ServerConsumer;
 import org.apache.activemq.artemis.jms.client.ActiveMQSession;
+import org.apache.activemq.artemis.protocol.amqp.proton.ProtonServerSenderContext;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -142,6 +145,32 @@ final class ClientStateTest {
 
         assertThat(server.getAddressSettingsRepository().getCacheSize()).isLessThan(600);
         await().atMost(WAIT).until(() -> server.getPagingManager().getStoreNames().length < 100);
+    }
+
+    @Test
+    void anAmqpLinkDoesNotKeepTheConvertedCopyOfAnUnsettledMessage() throws Exception {
+        var body = "x".repeat(200_000);
+        try (var core = engine.core();
+                var sending = core.createSession();
+                var amqp = engine.amqp();
+                var receiving = amqp.createSession(Session.CLIENT_ACKNOWLEDGE)) {
+            sending.createProducer(sending.createQueue("converted")).send(sending.createTextMessage(body));
+            var received =
+                    receiving.createConsumer(receiving.createQueue("converted")).receive(WAIT.toMillis());
+            var consumer = (ServerConsumer)
+                    engine.gate("converted").getConsumers().iterator().next();
+            var unsettled = ((ProtonServerSenderContext) consumer.getProtocolContext())
+                    .getSender()
+                    .head();
+
+            assertThat(received.getBody(String.class)).isEqualTo(body);
+            await().atMost(WAIT)
+                    .until(() -> ((MessageReference) unsettled.getContext())
+                            .getMessage()
+                            .isLargeMessage());
+            received.acknowledge();
+            await().atMost(WAIT).until(() -> engine.gate("converted").getMessageCount() == 0);
+        }
     }
 
     @Test

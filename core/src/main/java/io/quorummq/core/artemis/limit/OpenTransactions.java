@@ -62,9 +62,9 @@ public final class OpenTransactions implements ActiveMQServerMessagePlugin, Acti
         if (tx.getProperty(PROPERTY) instanceof OpenTransaction known) {
             return known;
         }
-        var tracked = new OpenTransaction(server, this, tx, owner);
+        var tracked = attach(tx, new OpenTransaction(server, this, tx, owner));
         tracked.count();
-        return attach(tx, tracked);
+        return tracked;
     }
 
     /** The reason why the transaction was rolled back for a limit, if it was. */

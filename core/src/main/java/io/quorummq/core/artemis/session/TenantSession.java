@@ -308,8 +308,7 @@ public final class TenantSession extends ServerSessionImpl {
     /** A core client that is ahead of a rate gets its credit later. */
     @Override
     public void requestProducerCredits(SimpleString address, int credits) throws Exception {
-        // Artemis would create a paging store for an address that does not exist, and never delete it.
-        if (!reaches(address) || getAddress(CompositeAddress.extractAddressName(address)) == null) {
+        if (!reaches(address)) {
             callback.sendProducerCreditsMessage(credits, address);
             return;
         }

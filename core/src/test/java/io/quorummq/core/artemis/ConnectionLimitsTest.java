@@ -156,7 +156,7 @@ final class ConnectionLimitsTest {
 
     @Test
     void socketsThatNeverLogInAreClosedOldestFirstAndLockNobodyOut() throws Exception {
-        var clock = new SettableClock();
+        var clock = SettableClock.standing();
         var settings = EngineSettings.of(Map.of("connections-max", "20", "unauthenticated-connections-max", "3"));
         var sockets = new ArrayList<Socket>();
         try (var engine = TestEngine.with(home, "", settings, clock)) {
@@ -170,9 +170,9 @@ final class ConnectionLimitsTest {
             await().until(() -> engine.used(Limit.UNAUTHENTICATED_CONNECTIONS) == 20);
 
             try (var clients = new Clients(engine)) {
-                clock.advance(Duration.ofSeconds(6));
+                clock.advance(Duration.ofSeconds(11));
                 await().until(() -> engine.used(Limit.UNAUTHENTICATED_CONNECTIONS) <= 3);
-                clock.advance(Duration.ofSeconds(30));
+                clock.advance(Duration.ofSeconds(60));
                 await().until(() -> engine.used(Limit.UNAUTHENTICATED_CONNECTIONS) == 0);
 
                 clients.send(Protocol.AMQP, "orders", "served");

@@ -82,7 +82,7 @@ public final class LimitEngine implements EnginePart {
     public void logIn(RemotingConnection connection) throws ActiveMQException {
         var usage = of(connection);
         usage.logIn();
-        usage.channel().ifPresent(unauthenticated::remove);
+        usage.channel().ifPresent(unauthenticated::loggedIn);
     }
 
     /** Counts a connection that takes over the sessions of a lost one; closes it if it does not fit. */

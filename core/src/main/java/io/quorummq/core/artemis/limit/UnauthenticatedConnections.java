@@ -19,14 +19,14 @@ import org.apache.activemq.artemis.core.server.ActiveMQServer;
 
 /**
  * Limits the sockets whose clients have not logged in, from the moment they are accepted. A new socket is never rejected, because
- * idle ones could then lock everybody out: the oldest is closed instead. For a few seconds, sockets may also use the free part
- * of {@code connections-max}, so that all clients can reconnect at once after a failover.
+ * idle ones could then lock everybody out: the oldest is closed instead. While logins make progress, sockets may also use the
+ * free part of {@code connections-max}, so that all clients can reconnect at once after a failover.
  */
 final class UnauthenticatedConnections {
     static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
-    private static final Duration GRACE_PERIOD = Duration.ofSeconds(5);
-    private static final Duration LOGIN_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration GRACE_PERIOD = Duration.ofSeconds(10);
+    private static final Duration LOGIN_TIMEOUT = Duration.ofSeconds(60);
 
     private final ActiveMQServer server;
     private final ResourceLimits limits;
@@ -36,6 +36,8 @@ final class UnauthenticatedConnections {
 
     /** When each socket was accepted, the oldest first. */
     private final Map<Channel, Long> acceptedMillis = new LinkedHashMap<>();
+
+    private long lastLoginMillis;
 
     UnauthenticatedConnections(
             ActiveMQServer server, ResourceLimits limits, Rejections rejections, Counts ofBroker, InstantSource clock) {
@@ -79,8 +81,13 @@ final class UnauthenticatedConnections {
         evicted.forEach(this::close);
     }
 
-    /** Called when the client has logged in or the socket has closed. */
-    synchronized void remove(Channel channel) {
+    synchronized void loggedIn(Channel channel) {
+        if (acceptedMillis.remove(channel) != null) {
+            lastLoginMillis = clock.millis();
+        }
+    }
+
+    private synchronized void remove(Channel channel) {
         acceptedMillis.remove(channel);
     }
 
@@ -89,7 +96,8 @@ final class UnauthenticatedConnections {
         var now = clock.millis();
         var evicted = new ArrayList<Channel>();
         synchronized (this) {
-            removeOldest(limits.max(Limit.UNAUTHENTICATED_CONNECTIONS), now - GRACE_PERIOD.toMillis(), evicted);
+            var patience = now - lastLoginMillis < GRACE_PERIOD.toMillis() ? LOGIN_TIMEOUT : GRACE_PERIOD;
+            removeOldest(limits.max(Limit.UNAUTHENTICATED_CONNECTIONS), now - patience.toMillis(), evicted);
             acceptedMillis.forEach((channel, accepted) -> {
                 if (accepted <= now - LOGIN_TIMEOUT.toMillis() && !isCore(channel)) {
                     evicted.add(channel);

@@ -30,6 +30,8 @@ public final class QueueLimit implements ActiveMQServerAddressPlugin, ActiveMQSe
     /** OpenWire and MQTT clients need queues on these addresses to connect and to acknowledge, also during a memory alarm. */
     private static final List<String> PROTOCOL_PREFIXES = List.of(OpenWire.ADVISORY_PREFIX, "$sys.mqtt.");
 
+    private static final SimpleString MQTT_SESSION_STORE = SimpleString.of("$sys.mqtt.sessions");
+
     private final ActiveMQServer server;
     private final long max;
     private final MemoryAlarm alarm;
@@ -172,9 +174,9 @@ public final class QueueLimit implements ActiveMQServerAddressPlugin, ActiveMQSe
         }
     }
 
-    /** Delay buckets are left out: their number is fixed, and users do not see them. */
+    /** Delay buckets and the MQTT session store are left out: their number is fixed, and they appear at any time. */
     private synchronized void count(SimpleString address, int change) {
-        if (InternalQueues.DELAY.include(address)) {
+        if (InternalQueues.DELAY.include(address) || MQTT_SESSION_STORE.equals(address)) {
             return;
         }
         var before = bindings.get(address);

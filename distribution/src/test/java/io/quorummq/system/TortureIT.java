@@ -48,6 +48,8 @@ final class TortureIT {
     private static final Set<String> ON_THE_FIRST = Set.of(
             "backlog",
             "churn",
+            "leak-connections",
+            "many-queues",
             "operator",
             "rolling-restart",
             "silence",

@@ -8,6 +8,7 @@ import io.quorummq.config.Port;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.net.HttpURLConnection;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -222,6 +223,11 @@ public final class LocalNode {
     /** Host and port of one of its endpoints. */
     public String at(Port port) {
         return host + ":" + (port.usual() + portOffset);
+    }
+
+    /** The same, for a socket. */
+    public InetSocketAddress socketAddress(Port port) {
+        return new InetSocketAddress(host, port.usual() + portOffset);
     }
 
     /** Runs one of the commands of its instance to its end, where the node is: cut off with it, if it is. */

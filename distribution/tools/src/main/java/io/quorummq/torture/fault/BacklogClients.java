@@ -4,7 +4,6 @@ package io.quorummq.torture.fault;
 import io.quorummq.core.thread.DaemonThreads;
 import jakarta.jms.Connection;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
@@ -42,8 +41,11 @@ final class BacklogClients implements AutoCloseable {
         failure.compareAndSet(null, cause);
     }
 
-    Optional<Exception> failure() {
-        return Optional.ofNullable(failure.get());
+    void throwFirstFailure() throws Exception {
+        var first = failure.get();
+        if (first != null) {
+            throw first;
+        }
     }
 
     /** Whether the clients should stop. */

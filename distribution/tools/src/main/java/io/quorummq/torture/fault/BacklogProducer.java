@@ -33,9 +33,6 @@ final class BacklogProducer implements BacklogClients.Client {
     @Override
     public void run(Connection connection) throws JMSException, InterruptedException {
         var session = connection.createSession();
-        for (var queue : queues) {
-            session.createProducer(session.createQueue(queue.name())).close(); // creates the queue
-        }
         var producer = session.createProducer(null);
         var next = queues.stream().mapToLong(BacklogQueue::confirmed).toArray();
         var hasMore = true;
@@ -52,6 +49,9 @@ final class BacklogProducer implements BacklogClients.Client {
     private long sendTurn(Session session, MessageProducer producer, BacklogQueue queue, long first)
             throws JMSException, InterruptedException {
         var destination = session.createQueue(queue.name());
+        if (first == 0) {
+            session.createProducer(destination).close(); // creates the queue
+        }
         var end = Math.min(queue.messages(), first + messagesPerTurn);
         var sequence = first;
         while (sequence < end && !clients.isOver()) {

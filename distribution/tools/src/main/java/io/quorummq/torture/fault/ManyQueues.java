@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.torture.fault;
 
-import io.quorummq.process.JavaHeap;
 import io.quorummq.torture.cluster.LocalNode;
 import io.quorummq.torture.cluster.Need;
 import java.io.IOException;
@@ -73,9 +72,7 @@ final class ManyQueues implements Fault {
             ground.broken();
             drain(ground, admin, queues);
             ground.awaitService();
-            for (var queue : queues) {
-                admin.perform("delete " + queue.name(), cmq -> cmq.deleteQueue(queue.name()));
-            }
+            admin.deleteAll(queues.stream().map(BacklogQueue::name).toList());
         }
         disks.awaitAgain(ground);
     }
@@ -176,13 +173,9 @@ final class ManyQueues implements Fault {
     private static void reportHeap(Ground ground, String when) throws InterruptedException {
         var heaps = new ArrayList<String>();
         for (var node : ground.cluster().nodes()) {
-            try {
-                var role = node.isLeader() ? " (leader)" : "";
-                heaps.add("%s%s %d MB".formatted(node.label(), role, new JavaHeap(node.pid()).liveBytes() >> 20));
-            } catch (IOException e) {
-                node.requireAlive();
-                throw new FaultFailure("failed to measure the heap of " + node.label() + ": " + e.getMessage());
-            }
+            var role = node.isLeader() ? " (leader)" : "";
+            heaps.add(
+                    "%s%s %d MB".formatted(node.label(), role, LiveHeap.of(node).megabytes()));
         }
         ground.note("live heap " + when + ": " + String.join(", ", heaps));
     }

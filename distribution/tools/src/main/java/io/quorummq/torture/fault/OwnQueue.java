@@ -52,6 +52,11 @@ final class OwnQueue {
         admin.answer("send to " + name, cmq -> cmq.call("BatchSendMessage", parameters));
     }
 
+    /** Records a message that was sent to the queue over another protocol. */
+    void expect(String body) {
+        held.add(body);
+    }
+
     void set(String attribute, String value) throws Exception {
         admin.change(
                 cmq -> cmq.setQueueAttributes(name, Map.of(attribute, value)), "set", name, attribute + "=" + value);

@@ -5,6 +5,7 @@ import io.quorummq.cmqclient.CmqClient;
 import io.quorummq.cmqclient.CmqRefusal;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -24,6 +25,8 @@ final class QueueAdmin implements AutoCloseable {
 
     /** There is no such queue, or one whose name differs in letter case alone; or there is one already. */
     private static final Set<Integer> DONE_ALREADY = Set.of(4440, 4460);
+
+    private static final int PARALLEL_CALLS = 8;
 
     private final Ground ground;
     private final CmqClient cmq;
@@ -63,6 +66,20 @@ final class QueueAdmin implements AutoCloseable {
             return outcome.isDone()
                     || DONE_ALREADY.stream().anyMatch(code -> outcome.err().contains("code " + code));
         });
+    }
+
+    /** Deletes those of the queues that exist, several at a time. */
+    void deleteAll(List<String> queues) throws Exception {
+        for (var first = 0; first < queues.size(); first += PARALLEL_CALLS) {
+            var batch = queues.subList(first, Math.min(queues.size(), first + PARALLEL_CALLS));
+            var calls = batch.stream().map(cmq::deleteQueue).toList();
+            for (var i = 0; i < batch.size(); i++) {
+                var queue = batch.get(i);
+                if (calls.get(i).handle((reply, failure) -> failure != null).get()) {
+                    perform("delete " + queue, client -> client.deleteQueue(queue));
+                }
+            }
+        }
     }
 
     /** Fails when a call is answered as if there were a queue of this name. */

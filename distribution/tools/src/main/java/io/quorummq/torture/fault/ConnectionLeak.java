@@ -1,0 +1,60 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.torture.fault;
+
+import io.quorummq.torture.cluster.Need;
+import java.util.List;
+import java.util.Set;
+
+/** A client opens connections without logging in, and then connections, sessions and consumers, and closes none of them. */
+final class ConnectionLeak implements Fault {
+    private static final String QUEUE = "leak-connections";
+
+    private static final Leak CONNECTIONS = new Leak("connections", "connections-max", connection -> () -> false);
+
+    private static final Leak SESSIONS = new Leak("sessions", "sessions-max", connection -> () -> {
+        connection.createSession();
+        return true;
+    });
+
+    private static final Leak CONSUMERS = new Leak("consumers", "links-max", connection -> {
+        var session = connection.createSession();
+        var queue = session.createQueue(QUEUE);
+        return () -> {
+            session.createConsumer(queue);
+            return true;
+        };
+    });
+
+    @Override
+    public String name() {
+        return "leak-connections";
+    }
+
+    @Override
+    public String about() {
+        return "a client opens connections with and without a login, sessions and consumers until a limit stops it";
+    }
+
+    @Override
+    public Set<Need> needs() {
+        return Set.of();
+    }
+
+    @Override
+    public void strike(Ground ground) throws Exception {
+        var check = new LeakCheck(ground);
+        ground.broken();
+        LeaderClients.run(ground, (leader, isAfterFailover) -> {
+            try (var sockets = new UnauthenticatedSockets(leader)) {
+                ground.note(sockets.openUntilLimited());
+                check.requireService();
+            }
+        });
+        check.run(CONNECTIONS);
+        check.run(SESSIONS);
+        check.run(CONSUMERS);
+        try (var admin = new QueueAdmin(ground)) {
+            admin.deleteAll(List.of(QUEUE));
+        }
+    }
+}

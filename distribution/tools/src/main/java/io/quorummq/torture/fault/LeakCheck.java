@@ -1,0 +1,74 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.torture.fault;
+
+import io.quorummq.torture.cluster.LocalNode;
+import java.io.IOException;
+import java.time.Duration;
+
+/** Checks that a limit stops a leak while other clients are served, and that the broker releases what was leaked. */
+record LeakCheck(Ground ground) {
+    /** Caches may stay filled, above all the newest segments of the Raft log. */
+    private static final long HEAP_SLACK_BYTES = 96L << 20;
+
+    private static final Duration RELEASE_MAX = Duration.ofMinutes(4);
+
+    /** The ordinary load opens and closes a few resources of its own meanwhile. */
+    private static final int USED_SLACK = 20;
+
+    void run(Leak leak) throws Exception {
+        run(leak, () -> {});
+    }
+
+    /** @param cleanUp deletes what outlives the connections of the client */
+    void run(Leak leak, CleanUp cleanUp) throws Exception {
+        ground.broken();
+        LeaderClients.run(ground, (leader, isAfterFailover) -> {
+            if (isAfterFailover) {
+                cleanUp.run();
+            }
+            var before = LiveHeap.of(leader);
+            var usedBefore = used(leader, leak);
+            try (var client = new LeakingClient(ground.cluster(), leader, leak)) {
+                client.acquireUntilRejected();
+                if (client.acquired() <= USED_SLACK || used(leader, leak) < client.acquired()) {
+                    throw new FaultFailure("the client was rejected after %d %s, and %d count against %s"
+                            .formatted(client.acquired(), leak.what(), used(leader, leak), leak.brokerLimit()));
+                }
+                ground.note("%d %s, then rejected by %s; live heap of the leader: %d MB, %d MB before"
+                        .formatted(
+                                client.acquired(),
+                                leak.what(),
+                                client.limits(),
+                                LiveHeap.of(leader).megabytes(),
+                                before.megabytes()));
+                requireService();
+            }
+            cleanUp.run();
+            Waits.until(
+                    ground,
+                    RELEASE_MAX,
+                    "the " + leak.what() + " still count against " + leak.brokerLimit(),
+                    () -> used(leader, leak) <= usedBefore + USED_SLACK);
+            Waits.until(
+                    ground,
+                    RELEASE_MAX,
+                    "the heap of the " + leak.what() + " is not released",
+                    () -> LiveHeap.of(leader).bytes() < before.bytes() + HEAP_SLACK_BYTES);
+        });
+    }
+
+    private static long used(LocalNode leader, Leak leak) throws IOException {
+        return (long) leader.metric("quorummq_limit_used{limit=\"" + leak.brokerLimit() + "\"");
+    }
+
+    /** Fails unless every protocol has a send acknowledged from now on. */
+    void requireService() throws InterruptedException {
+        ground.broken();
+        ground.awaitService();
+    }
+
+    /** See {@link #run(Leak, CleanUp)}. */
+    interface CleanUp {
+        void run() throws Exception;
+    }
+}

@@ -1,0 +1,57 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.torture.fault;
+
+import io.quorummq.torture.cluster.Need;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** A client creates temporary queues and auto-created durable queues until it is rejected. */
+final class QueueLeak implements Fault {
+    /** Durable queues take much longer to create. Each connection starts with one, so that both kinds meet the limit. */
+    private static final int DURABLE_EVERY = 10;
+
+    @Override
+    public String name() {
+        return "leak-queues";
+    }
+
+    @Override
+    public String about() {
+        return "a client creates temporary and auto-created queues until a limit stops it";
+    }
+
+    @Override
+    public Set<Need> needs() {
+        return Set.of();
+    }
+
+    @Override
+    public void strike(Ground ground) throws Exception {
+        var names = new ArrayList<String>();
+        try (var admin = new QueueAdmin(ground)) {
+            new LeakCheck(ground).run(leak(names), () -> {
+                admin.deleteAll(names);
+                names.clear();
+            });
+        }
+    }
+
+    private static Leak leak(List<String> durableQueues) {
+        return new Leak("queues", "queues-max", connection -> {
+            var session = connection.createSession();
+            var created = new AtomicInteger();
+            return () -> {
+                if (created.getAndIncrement() % DURABLE_EVERY == 0) {
+                    var name = "leak-queues-" + durableQueues.size();
+                    durableQueues.add(name);
+                    session.createProducer(session.createQueue(name)).close();
+                } else {
+                    session.createTemporaryQueue();
+                }
+                return true;
+            };
+        });
+    }
+}

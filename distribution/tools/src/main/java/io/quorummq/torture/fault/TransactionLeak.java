@@ -1,0 +1,84 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.torture.fault;
+
+import io.quorummq.torture.cluster.Need;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.IntStream;
+
+/** A client sends more than the limits allow without committing: first in one transaction, and then in many. */
+final class TransactionLeak implements Fault {
+    private static final String QUEUE = "leak-transactions";
+
+    /** Even a paged message is charged a tenth of this, and open transactions may use less than a tenth of the heap. */
+    private static final int HEAP_BYTES_PER_MESSAGE = 5000;
+
+    /** Each of so many transactions is small enough by itself. */
+    private static final int MANY = 32;
+
+    @Override
+    public String name() {
+        return "leak-transactions";
+    }
+
+    @Override
+    public String about() {
+        return "a client sends in transactions that it leaves open until a limit stops it";
+    }
+
+    @Override
+    public Set<Need> needs() {
+        return Set.of();
+    }
+
+    @Override
+    public void strike(Ground ground) throws Exception {
+        try (var admin = new QueueAdmin(ground)) {
+            admin.perform("create " + QUEUE, cmq -> cmq.createQueue(QUEUE, Map.of()));
+            overfill(ground, admin, "one core transaction", List.of(JmsProtocol.CORE));
+            overfill(ground, admin, "one AMQP transaction", List.of(JmsProtocol.AMQP));
+            overfill(
+                    ground,
+                    admin,
+                    MANY + " transactions",
+                    IntStream.range(0, MANY).mapToObj(JmsProtocol::alternating).toList());
+            admin.deleteAll(List.of(QUEUE));
+        }
+    }
+
+    /** @param protocols one transaction is opened over each */
+    private static void overfill(Ground ground, QueueAdmin admin, String what, List<JmsProtocol> protocols)
+            throws Exception {
+        ground.broken();
+        LeaderClients.run(ground, (leader, isAfterFailover) -> {
+            admin.perform("clear " + QUEUE, cmq -> cmq.clearQueue(QUEUE));
+            var messages = (long) leader.metric("jvm_memory_max_bytes{area=\"heap\"") / HEAP_BYTES_PER_MESSAGE;
+            long committed;
+            try (var transactions = new OpenTransactions(ground.cluster(), leader, QUEUE)) {
+                for (var protocol : protocols) {
+                    transactions.add(protocol, messages / protocols.size());
+                }
+                var heap = LiveHeap.of(leader);
+                new LeakCheck(ground).requireService();
+                committed = transactions.commitAll();
+                if (transactions.rejected() == 0) {
+                    throw new FaultFailure("no limit rejected %d messages in %s".formatted(messages, what));
+                }
+                ground.note("%s: %d rejected by %s; live heap of the leader: %d MB"
+                        .formatted(what, transactions.rejected(), transactions.limits(), heap.megabytes()));
+            }
+            try (var next = new OpenTransactions(ground.cluster(), leader, QUEUE)) {
+                next.add(protocols.get(0), messages / MANY);
+                committed += next.commitAll();
+                if (next.rejected() > 0) {
+                    throw new FaultFailure("transactions that have ended still count against " + next.limits());
+                }
+            }
+            var expected = committed;
+            admin.await(
+                    "queue %s does not hold exactly the %d committed messages".formatted(QUEUE, expected),
+                    cmq -> admin.messagesIn(QUEUE) == expected);
+        });
+    }
+}

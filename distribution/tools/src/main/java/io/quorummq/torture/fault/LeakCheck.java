@@ -30,7 +30,7 @@ record LeakCheck(Ground ground) {
             var usedBefore = used(leader, leak);
             try (var client = new LeakingClient(ground.cluster(), leader, leak)) {
                 client.acquireUntilRejected();
-                if (client.acquired() <= USED_SLACK || used(leader, leak) < client.acquired()) {
+                if (used(leader, leak) <= usedBefore + USED_SLACK) {
                     throw new FaultFailure("the client was rejected after %d %s, and %d count against %s"
                             .formatted(client.acquired(), leak.what(), used(leader, leak), leak.brokerLimit()));
                 }

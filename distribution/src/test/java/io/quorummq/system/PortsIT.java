@@ -123,6 +123,31 @@ class PortsIT {
     }
 
     @Test
+    void aCorePacketThatClaimsAHugeArrayEndsItsConnection() throws Exception {
+        for (byte type : new byte[] {62, 73, 77}) { // a list of XA branches, and parts of a large message
+            var packet = ByteBuffer.allocate(4 + 1 + 8 + 4)
+                    .putInt(1 + 8 + 4)
+                    .put(type)
+                    .putLong(10)
+                    .putInt(1 << 30)
+                    .array();
+            try (var socket = open(Port.CORE)) {
+                sendWhatItTakes(socket, "ARTEMIS".getBytes(US_ASCII), packet);
+                assertThat(isEnded(socket, Duration.ofSeconds(15))).isTrue();
+            }
+        }
+    }
+
+    @Test
+    void anHttpUploadToAMessagingPortIsNotGathered() throws Exception {
+        try (var socket = open(Port.CORE)) {
+            sendWhatItTakes(socket, "POST / HTTP/1.1\r\nContent-Length: 2000000000\r\n\r\n".getBytes(US_ASCII));
+
+            assertThat(sendMegabytes(socket, 300)).isLessThan(32);
+        }
+    }
+
+    @Test
     void aSaslFrameThatCannotBeReadEndsItsConnectionAndKeepsNoThread() throws Exception {
         for (int i = 0; i < 8; i++) {
             try (var socket = open(Port.AMQP)) {

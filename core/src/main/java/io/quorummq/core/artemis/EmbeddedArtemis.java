@@ -13,6 +13,7 @@ import io.quorummq.core.artemis.catalog.SharedAddresses;
 import io.quorummq.core.artemis.catalog.Spellings;
 import io.quorummq.core.artemis.consumer.BrowserRules;
 import io.quorummq.core.artemis.consumer.Refusals;
+import io.quorummq.core.artemis.decode.UnsafeCorePackets;
 import io.quorummq.core.artemis.decode.UnsafeMessages;
 import io.quorummq.core.artemis.delay.DelayEngine;
 import io.quorummq.core.artemis.flow.IncomingFlow;
@@ -145,6 +146,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
     private List<ActiveMQServerBasePlugin> rules(UnsafeMessages unsafe) {
         return List.of(
                 unsafe,
+                new UnsafeCorePackets(),
                 new SelectorDepth(),
                 new SenderRules(server, context.queues(), sendLimits, context.totals(), context.clock()),
                 server.repeatedSends(),

@@ -16,6 +16,8 @@ import java.util.Map;
 import org.apache.activemq.artemis.core.protocol.ProtocolHandler;
 import org.apache.activemq.artemis.core.remoting.impl.netty.NettyAcceptor;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the sockets whose clients have not logged in, from the moment they are accepted. A new socket is never rejected, because
@@ -62,7 +64,8 @@ final class UnauthenticatedConnections {
                         return new ChannelInitializer<>() {
                             @Override
                             protected void initChannel(Channel channel) {
-                                channel.pipeline().addLast(decoder);
+                                channel.pipeline()
+                                        .addLast(new HandshakeSizeLimit(() -> connectionOf(channel) != null), decoder);
                                 add(channel);
                             }
                         };
@@ -109,8 +112,13 @@ final class UnauthenticatedConnections {
 
     /** A core client logs in with its first session, which it may create long after it has connected. */
     private boolean isCore(Channel channel) {
-        var connection = server.getRemotingService().getConnection(channel.id());
+        var connection = connectionOf(channel);
         return connection != null && SessionUsage.CORE.equals(connection.getProtocolName());
+    }
+
+    /** Null until the protocol is known. */
+    private @Nullable RemotingConnection connectionOf(Channel channel) {
+        return server.getRemotingService().getConnection(channel.id());
     }
 
     private void removeOldest(long keep, long acceptedByMillis, List<Channel> removed) {

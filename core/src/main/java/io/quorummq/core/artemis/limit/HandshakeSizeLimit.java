@@ -1,0 +1,36 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.limit;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Closes a socket that sends too much before it has chosen a messaging protocol. Artemis takes such a client for an HTTP one, and
+ * would collect a request body of up to 2 GB in memory.
+ */
+final class HandshakeSizeLimit extends ChannelInboundHandlerAdapter {
+    private static final int BYTES_MAX = 128 << 10;
+
+    private final BooleanSupplier hasProtocol;
+    private long bytes;
+
+    HandshakeSizeLimit(BooleanSupplier hasProtocol) {
+        this.hasProtocol = hasProtocol;
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object message) {
+        bytes += message instanceof ByteBuf read ? read.readableBytes() : 0;
+        context.fireChannelRead(message);
+        if (context.isRemoved()) {
+            return;
+        }
+        if (hasProtocol.getAsBoolean()) {
+            context.pipeline().remove(this);
+        } else if (bytes > BYTES_MAX) {
+            var unused = context.close();
+        }
+    }
+}

@@ -57,7 +57,7 @@
         <expiry-address>ExpiryQueue</expiry-address>
         <redelivery-delay>0</redelivery-delay>
         <max-delivery-attempts>10</max-delivery-attempts>
-        <!-- Beyond this much memory per address, messages go to pages on the disk. -->
+        <!-- Upper limits for one address. It pages earlier when the memory budget of the node is short: see docs/sizing.md. -->
         <max-size-bytes>20M</max-size-bytes>
         <max-size-messages>20000</max-size-messages>
         <page-size-bytes>10M</page-size-bytes>

@@ -163,6 +163,26 @@ final class PagingBudgetTest {
     }
 
     @Test
+    void anAddressKeepsItsPageWhileOthersLeaveNoRoomToStopPaging() throws Exception {
+        var blocking = "</address-setting><address-setting match=\"blocking\">"
+                + "<address-full-policy>BLOCK</address-full-policy>";
+        try (var engine = engine(SHIPPED + blocking);
+                var connection = engine.amqp()) {
+            fill(connection, "blocking", 200, 10_000);
+            engine.create();
+            var pages = engine.gate().getPagingStore();
+
+            for (var n = 0; n < 10; n++) {
+                engine.send("message " + n);
+                assertThat(engine.take("orders", 1)).containsExactly("message " + n);
+                pages.getCursorProvider().scheduleCleanup().get();
+            }
+
+            assertThat(pages.getCurrentWritingPage()).isEqualTo(1);
+        }
+    }
+
+    @Test
     void acknowledgementsOfALongBacklogOfSmallMessagesDoNotPileUp() throws Exception {
         try (var engine = engine(SHIPPED.replace("<max-size-bytes>20M", "<max-size-bytes>0"));
                 var connection = engine.amqp()) {

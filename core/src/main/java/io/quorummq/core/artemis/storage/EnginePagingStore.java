@@ -205,12 +205,15 @@ public class EnginePagingStore extends PagingStoreImpl {
     }
 
     private boolean isConsumed() {
+        if (wasConsumed) {
+            return true;
+        }
         var consumers = new AtomicInteger();
         getCursorProvider().forEachSubscription(subscription -> {
             var queue = subscription.getQueue();
             consumers.addAndGet(queue == null ? 0 : queue.getConsumerCount());
         });
-        return wasConsumed || consumers.get() > 0;
+        return consumers.get() > 0;
     }
 
     /** Without room, a drained address would start paging again with its next message, and create a file each time. */
@@ -299,12 +302,11 @@ public class EnginePagingStore extends PagingStoreImpl {
      */
     @Override
     public @Nullable Page depage() throws Exception {
-        if (keeps(getFirstPage())) {
+        var isLast = getFirstPage() == getCurrentWritingPage();
+        if (keeps(getFirstPage()) || (isLast && queues > 0 && !hasRoomToStopPaging())) {
             return null;
         }
-        return hasPendingIO() && getFirstPage() == getCurrentWritingPage() && queues == 0
-                ? null
-                : deleted(super.depage());
+        return isLast && queues == 0 && hasPendingIO() ? null : deleted(super.depage());
     }
 
     private @Nullable Page deleted(@Nullable Page page) {

@@ -16,7 +16,8 @@ final class RulesArchitectureTest {
                 "io.quorummq.core.queue",
                 "io.quorummq.core.topic",
                 "io.quorummq.core.trace",
-                "io.quorummq.core.management");
+                "io.quorummq.core.management",
+                "io.quorummq.core.limit");
     }
 
     @Test

@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.state;
 
 import java.util.Arrays;
+import java.util.Objects;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 
@@ -28,6 +29,7 @@ final class UnusedPagingStores {
             return; // the engine has stopped
         }
         var names = Arrays.stream(paging.getStoreNames())
+                .filter(Objects::nonNull) // left by stores that are removed meanwhile
                 .filter(name -> server.getAddressInfo(name) == null)
                 .toList();
         if (names.stream().mapToLong(name -> STORE_BYTES + 2L * name.sizeof()).sum() <= bytesMax) {

@@ -88,8 +88,10 @@ public final class PageTransactionCleaner implements EnginePart {
         });
         CompletableFuture<?> erased = CompletableFuture.completedFuture(null);
         for (var address : paging.getStoreNames()) {
-            var store = storeOf(paging, address);
-            erased = erased.thenCompose(previous -> erase(store, committed));
+            if (address != null) { // a store that is removed meanwhile leaves a null
+                var store = storeOf(paging, address);
+                erased = erased.thenCompose(previous -> erase(store, committed));
+            }
         }
         return erased.thenRun(() -> committed.forEach(id -> delete(paging, id)));
     }

@@ -30,7 +30,8 @@ final class ReplicationArchitectureTest {
     /** How files are read and written, and threads made, is the same everywhere. */
     private static DescribedPredicate<JavaClass> engineOr(String... packages) {
         return resideInAnyPackage("org.apache.activemq..", "io.quorummq.core..")
-                .and(not(resideInAnyPackage("io.quorummq.core.file", "io.quorummq.core.thread")))
+                .and(not(resideInAnyPackage(
+                        "io.quorummq.core.file", "io.quorummq.core.thread", "io.quorummq.core.memory")))
                 .or(resideInAnyPackage(packages))
                 .as("the engine or %s", String.join(", ", packages));
     }

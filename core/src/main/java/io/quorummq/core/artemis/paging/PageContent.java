@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.paging;
 
-import io.netty.util.collection.IntObjectHashMap;
 import java.io.EOFException;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
@@ -31,8 +32,8 @@ public final class PageContent {
     private long validBytes;
     private volatile boolean deleted;
 
-    /** By message number; null when empty. Guarded by the cache. */
-    private @Nullable IntObjectHashMap<EvictableMessage> cached;
+    /** By message number; null when empty. Guarded by the cache. Netty's map of ints takes linear time to remove consecutive keys. */
+    private @Nullable Map<Integer, EvictableMessage> cached;
 
     public PageContent(
             SimpleString address, long id, SequentialFile file, StorageManager storage, PagingMemory memory) {
@@ -217,7 +218,7 @@ public final class PageContent {
             cache.evict(copy);
         }
         if (cached == null) {
-            cached = new IntObjectHashMap<>();
+            cached = new HashMap<>();
         }
         cached.put(message.getMessageNumber(), message);
     }

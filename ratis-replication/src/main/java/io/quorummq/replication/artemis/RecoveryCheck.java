@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.artemis;
 
+import io.quorummq.core.limit.ResourceLimits;
 import io.quorummq.core.memory.HeapTooSmallException;
 import io.quorummq.core.memory.MemoryBudget;
 import io.quorummq.replication.leadership.LeaderFile;
@@ -22,9 +23,6 @@ import org.apache.activemq.artemis.core.persistence.impl.journal.JournalRecordId
 public final class RecoveryCheck {
     /** A node without queues, with the two newest segments of its Raft log. */
     private static final long BASE_BYTES = 40L << 20;
-
-    /** An empty queue with its address. */
-    private static final long QUEUE_BYTES = 20 << 10;
 
     /** A byte of the journal takes at most about this much heap. Smaller journals than that allows are not read here. */
     private static final int JOURNAL_EXPANSION_MAX = 3;
@@ -49,7 +47,7 @@ public final class RecoveryCheck {
                 record -> record.userRecordType == JournalRecordIds.QUEUE_BINDING_RECORD ? 1 : 0, Long.MAX_VALUE);
         read(ReplicatedJournals.BINDINGS, "bindings", bindings);
         var queues = bindings.total();
-        var fixedBytes = BASE_BYTES + queues * QUEUE_BYTES;
+        var fixedBytes = BASE_BYTES + queues * ResourceLimits.QUEUE_BYTES;
         var loadableBytes = budget.heapBytes() / 100 * LOADABLE_PERCENT;
         if (fixedBytes + JOURNAL_EXPANSION_MAX * messageJournalBytes() <= loadableBytes) {
             return;

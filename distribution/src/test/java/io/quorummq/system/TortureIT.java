@@ -15,6 +15,7 @@ import java.net.NetworkInterface;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -48,8 +49,6 @@ final class TortureIT {
     private static final Set<String> ON_THE_FIRST = Set.of(
             "backlog",
             "churn",
-            "leak-connections",
-            "many-queues",
             "operator",
             "rolling-restart",
             "silence",
@@ -60,17 +59,35 @@ final class TortureIT {
             "wipe-follower",
             "wipe-leader");
 
+    /** These keep the processors busy, so they run apart from the faults that expect service within a time. */
+    private static final Set<String> OVERLOAD =
+            Set.of("leak-connections", "leak-queues", "leak-transactions", "many-queues", "poison-message");
+
     @TempDir
     Path directory;
 
     @Test
     @Timeout(value = 35, unit = TimeUnit.MINUTES)
     void everyPromiseIsKeptUnderEveryFault() throws Exception {
-        var networks = networks();
         assertThat(Faults.upTo(LONGEST).all()).extracting(Fault::name).containsAll(ON_THE_FIRST);
-        var byCluster = possible().collect(partitioningBy(ON_THE_FIRST::contains));
 
-        var clusters = byCluster.values().stream()
+        tortureAtOnce(possible()
+                .filter(fault -> !OVERLOAD.contains(fault))
+                .collect(partitioningBy(ON_THE_FIRST::contains))
+                .values());
+    }
+
+    @Test
+    @Timeout(value = 35, unit = TimeUnit.MINUTES)
+    void noBacklogAndNoClientTakesTheClusterDown() throws Exception {
+        tortureAtOnce(List.of(OVERLOAD.stream().sorted().toList()));
+    }
+
+    /** Each list of faults strikes a cluster of its own. */
+    private void tortureAtOnce(Collection<List<String>> byCluster) throws Exception {
+        var networks = networks();
+
+        var clusters = byCluster.stream()
                 .map(faults -> supplyAsync(() -> torture(faults), command -> new Thread(command, "torture").start()))
                 .toList();
         allOf(clusters.toArray(CompletableFuture[]::new)).join();

@@ -79,6 +79,24 @@ final class PagingBudgetTest {
     }
 
     @Test
+    void pagesThatAreLargerThanTheWholeCacheAreReadWithinIt() throws Exception {
+        try (var spacious = TestEngine.with(home, ALWAYS_PAGING);
+                var connection = spacious.core()) {
+            fill(connection, "orders", 200, 10_000);
+            assertThat(spacious.gate().getPagingStore().getNumberOfPages()).isEqualTo(1);
+        }
+
+        try (var engine = engine(SHIPPED);
+                var connection = engine.core()) {
+            var session = connection.createSession(Session.CLIENT_ACKNOWLEDGE);
+            var received = receive(session.createConsumer(session.createQueue("orders")), 200);
+
+            assertThat(abbreviated(received)).isEqualTo(abbreviated(bodies("orders", 200, 10_000)));
+            assertWithinBudget(engine);
+        }
+    }
+
+    @Test
     void unacknowledgedMessagesAreEvictedAndRedeliveredIntact() throws Exception {
         try (var engine = engine(SHIPPED);
                 var connection = engine.amqp()) {

@@ -23,12 +23,26 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Arrays;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** A whole node in this process, by a clock that is put forward while it is down. */
 public final class TestNode implements AutoCloseable, InstantSource {
     public static final Credential CREDENTIAL = new Credential("AKIDqueues", "secretKeyForTests");
+
+    /**
+     * The ports of all nodes in this process, beginning with the fixed ones of the old release's stored homes. A port that is free
+     * now may belong to a node that is restarting, or to one that opens it only when it becomes the leader.
+     */
+    private static final Set<Integer> CLAIMED_PORTS = IntStream.range(3900, 3903)
+            .flatMap(TestNode::portsAt)
+            .boxed()
+            .collect(Collectors.toCollection(HashSet::new));
 
     private final Home home;
     private final SecureRandom random = new SecureRandom();
@@ -38,7 +52,7 @@ public final class TestNode implements AutoCloseable, InstantSource {
 
     /** Starts one on a new home in this directory, whose {@code broker.xml} is changed first. */
     public TestNode(Path directory, UnaryOperator<String> brokerXml) throws IOException {
-        portOffset = FreePorts.offset(1, random);
+        portOffset = claimPorts(random);
         var credential =
                 Map.of("QUORUMMQ_SECRET_ID", CREDENTIAL.secretId(), "QUORUMMQ_SECRET_KEY", CREDENTIAL.secretKey());
         var installation = new Installation(Path.of("..").toAbsolutePath().normalize());
@@ -46,6 +60,20 @@ public final class TestNode implements AutoCloseable, InstantSource {
                 .createOne(directory.resolve("home"), ClusterPlan.ofOne(Ports.movedBy(portOffset), false));
         Files.writeString(home.brokerXml(), brokerXml.apply(Files.readString(home.brokerXml())));
         node = started();
+    }
+
+    private static synchronized int claimPorts(SecureRandom random) throws IOException {
+        while (true) {
+            var offset = FreePorts.offset(1, random);
+            if (portsAt(offset).noneMatch(CLAIMED_PORTS::contains)) {
+                portsAt(offset).forEach(CLAIMED_PORTS::add);
+                return offset;
+            }
+        }
+    }
+
+    private static IntStream portsAt(int offset) {
+        return Arrays.stream(Port.values()).mapToInt(port -> port.usual() + offset);
     }
 
     private Node started() {

@@ -1,7 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.torture.fault;
 
+import io.quorummq.torture.cluster.LocalNode;
 import io.quorummq.torture.cluster.Need;
+import jakarta.jms.JMSException;
+import jakarta.jms.Session;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -16,6 +20,10 @@ final class TransactionLeak implements Fault {
 
     /** Each of so many transactions is small enough by itself. */
     private static final int MANY = 32;
+
+    private static final int RECEIVED_PER_COMMIT = 500;
+    private static final Duration MISSING_AFTER = Duration.ofMinutes(2);
+    private static final Duration EMPTY_AFTER = Duration.ofSeconds(2);
 
     @Override
     public String name() {
@@ -75,10 +83,31 @@ final class TransactionLeak implements Fault {
                     throw new FaultFailure("transactions that have ended still count against " + next.limits());
                 }
             }
-            var expected = committed;
-            admin.await(
-                    "queue %s does not hold exactly the %d committed messages".formatted(QUEUE, expected),
-                    cmq -> admin.messagesIn(QUEUE) == expected);
+            var reported = admin.messagesIn(QUEUE);
+            var received = drain(ground, leader, committed);
+            if (received != committed) {
+                throw new FaultFailure("queue %s delivered %d messages and reported %d, but %d were committed"
+                        .formatted(QUEUE, received, reported, committed));
+            }
+            if (reported != committed) {
+                ground.note("queue %s reported %d messages, but held %d".formatted(QUEUE, reported, received));
+            }
         });
+    }
+
+    /** Receives until the queue is empty and returns the number of messages. Waits longer while expected ones are missing. */
+    private static long drain(Ground ground, LocalNode leader, long expected) throws JMSException {
+        try (var connections = new HeldConnections(ground.cluster(), leader)) {
+            var session = connections.open(JmsProtocol.CORE).createSession(Session.SESSION_TRANSACTED);
+            var consumer = session.createConsumer(session.createQueue(QUEUE));
+            var received = 0L;
+            while (consumer.receive((received < expected ? MISSING_AFTER : EMPTY_AFTER).toMillis()) != null) {
+                if (++received % RECEIVED_PER_COMMIT == 0) {
+                    session.commit();
+                }
+            }
+            session.commit();
+            return received;
+        }
     }
 }

@@ -5,6 +5,7 @@ import io.quorummq.core.artemis.commit.XaBranches;
 import io.quorummq.core.artemis.delay.BucketQueue;
 import io.quorummq.core.artemis.delay.Buckets;
 import io.quorummq.core.artemis.delay.DelayEngine;
+import io.quorummq.core.artemis.paging.PageCounterOrder;
 import io.quorummq.core.artemis.paging.PagingMemory;
 import io.quorummq.core.artemis.part.InternalQueues;
 import io.quorummq.core.delay.Wheel;
@@ -66,7 +67,11 @@ public final class GateQueueFactory extends QueueFactoryImpl {
     }
 
     private @Nullable PageSubscription limited(@Nullable PageSubscription pages) {
-        return pages == null ? null : paging.limitReadAhead(pages);
+        return pages == null ? null : paging.limitReadAhead(counted(pages));
+    }
+
+    private PageSubscription counted(PageSubscription pages) {
+        return PageCounterOrder.forAcknowledgements(pages, storageManager);
     }
 
     /** As Artemis creates it, but with limited read-ahead. */
@@ -103,7 +108,7 @@ public final class GateQueueFactory extends QueueFactoryImpl {
     }
 
     private BucketQueue bucketQueue(QueueConfiguration config, Wheel.Bucket bucket, PageSubscription pages) {
-        var queue = new BucketQueue(config, bucket, pages, server, this);
+        var queue = new BucketQueue(config, bucket, counted(pages), server, this);
         server.getCriticalAnalyzer().add(queue);
         return queue;
     }

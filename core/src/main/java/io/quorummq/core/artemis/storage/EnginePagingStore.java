@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.storage;
 
 import io.quorummq.core.artemis.paging.LazyMessageList;
 import io.quorummq.core.artemis.paging.PageContent;
+import io.quorummq.core.artemis.paging.PageCounterOrder;
 import io.quorummq.core.artemis.paging.PagingMemory;
 import io.quorummq.core.artemis.part.InternalQueues;
 import io.quorummq.core.memory.MemoryBudget.Share;
@@ -110,6 +111,9 @@ public class EnginePagingStore extends PagingStoreImpl {
             @Nullable Function<Message, Message> decorator,
             boolean useFlowControl)
             throws Exception {
+        if (tx != null) {
+            PageCounterOrder.updateCountersFirst(tx);
+        }
         var credits = super.page(message, tx, queues, decorator, useFlowControl);
         if (credits < 0 && InternalQueues.DELAY.include(getAddress())) {
             throw new ActiveMQIllegalStateException("the pages of " + getAddress() + " are closed");

@@ -83,16 +83,28 @@ final class TransactionLeak implements Fault {
                     throw new FaultFailure("transactions that have ended still count against " + next.limits());
                 }
             }
-            var reported = admin.messagesIn(QUEUE);
-            var received = drain(ground, leader, committed);
-            if (received != committed) {
-                throw new FaultFailure("queue %s delivered %d messages and reported %d, but %d were committed"
-                        .formatted(QUEUE, received, reported, committed));
-            }
-            if (reported != committed) {
-                ground.note("queue %s reported %d messages, but held %d".formatted(QUEUE, reported, received));
+            requireCount(ground, admin, leader, committed);
+            // The earlier rounds leave their messages for the next round to clear.
+            if (protocols.size() == MANY) {
+                var received = drain(ground, leader, committed);
+                if (received != committed) {
+                    throw new FaultFailure("queue %s delivered %d messages, but %d were committed"
+                            .formatted(QUEUE, received, committed));
+                }
             }
         });
+    }
+
+    /** A failure also states how many messages the queue delivers, which tells a wrong count from lost messages. */
+    private static void requireCount(Ground ground, QueueAdmin admin, LocalNode leader, long committed)
+            throws Exception {
+        try {
+            admin.await("the count is wrong", unused -> admin.messagesIn(QUEUE) == committed);
+        } catch (FaultFailure wrongCount) {
+            var reported = admin.messagesIn(QUEUE);
+            throw new FaultFailure("queue %s reported %d messages and delivered %d, but %d were committed"
+                    .formatted(QUEUE, reported, drain(ground, leader, committed), committed));
+        }
     }
 
     /** Receives until the queue is empty and returns the number of messages. Waits longer while expected ones are missing. */

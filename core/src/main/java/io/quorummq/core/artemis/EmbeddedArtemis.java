@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis;
 
 import io.quorummq.core.ConfigurationException;
+import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.amqp.AmqpConnections;
 import io.quorummq.core.artemis.broker.ArtemisBroker;
 import io.quorummq.core.artemis.catalog.CreationTimes;
@@ -56,7 +57,6 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.BooleanSupplier;
 import org.apache.activemq.artemis.core.remoting.impl.netty.NettyAcceptor;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerBasePlugin;
 import org.jspecify.annotations.Nullable;
@@ -78,7 +78,6 @@ public final class EmbeddedArtemis implements AutoCloseable {
     private final EngineContext context;
     private final Credentials credentials;
     private final CredentialSecurityManager security;
-    private final BooleanSupplier areAllUpgraded;
     private final EngineServer server;
     private volatile @Nullable ArtemisBroker broker;
 
@@ -87,7 +86,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
      *
      * @param clock the cluster's clock, which leases, delays and retention go by
      * @param random where receipt handles, salts and internal passwords come from
-     * @param areAllUpgraded whether every node that may lead next serves topics, and not only this one
+     * @param level the feature level of the cluster, which decides what may be stored
      */
     public EmbeddedArtemis(
             BrokerConfiguration configuration,
@@ -97,15 +96,14 @@ public final class EmbeddedArtemis implements AutoCloseable {
             Credentials credentials,
             InstantSource clock,
             SecureRandom random,
-            BooleanSupplier areAllUpgraded) {
+            FeatureLevel level) {
         this.configuration = configuration;
         this.settings = settings;
         this.alarm = alarm;
         this.sendLimits = settings.sendLimits(new MemoryAlarmRule(alarm, System::nanoTime));
         this.incomingFlow = new IncomingFlow(settings.budget(), alarm, System::nanoTime);
         this.credentials = credentials;
-        this.areAllUpgraded = areAllUpgraded;
-        this.context = new EngineContext(settings.leaseLimits(), settings.budget(), clock, random);
+        this.context = new EngineContext(settings.leaseLimits(), settings.budget(), clock, random, level);
         new AcceptorSecurity(random).applyTo(configuration.artemis(), credentials.haveHashes());
         OpenWireDefaults.applyTo(configuration.artemis());
         this.security = new CredentialSecurityManager(
@@ -121,7 +119,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
         var creationTimes = new CreationTimes(server);
         var limits = new LimitEngine(server, settings.limits(), alarm, context.clock());
         var tenants = new TenantEngine(server, security.owners(), context.totals(), limits.queues());
-        var topics = new TopicEngine(server, context, sendLimits, areAllUpgraded, tenants);
+        var topics = new TopicEngine(server, context, sendLimits, tenants);
         return List.of(
                 limits,
                 tenants,
@@ -129,7 +127,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
                 new Spellings(server, queues),
                 new QueueRecords(server, queues, creationTimes),
                 new LeaseLoader(queues),
-                new RewindEngine(server, context, settings.rewindDiskMax(), areAllUpgraded),
+                new RewindEngine(server, context, settings.rewindDiskMax()),
                 new TraceEngine(server, server::traceFiles, topics.traced(), settings.trace(), context.clock()),
                 new DelayEngine(server, new DelayTargets(context), settings.delayedBytesMax(), context.clock()),
                 topics,
@@ -209,14 +207,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
             throw e;
         }
         broker = new ArtemisBroker(
-                server,
-                context,
-                security,
-                sendLimits,
-                server.repeatedSends(),
-                server.answers(),
-                credentials,
-                areAllUpgraded);
+                server, context, security, sendLimits, server.repeatedSends(), server.answers(), credentials);
     }
 
     private void startListeningLast() throws Exception {

@@ -2,6 +2,7 @@
 package io.quorummq.core.queue;
 
 import io.quorummq.core.CmqError;
+import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.Permission;
 import io.quorummq.core.limit.LimitUsage;
 import io.quorummq.core.management.Inventory;
@@ -32,6 +33,11 @@ import java.util.concurrent.CompletionStage;
  * may write an answer but must not wait for anything.
  */
 public interface Broker {
+    /** The feature level of the cluster, which decides what may be stored. */
+    default FeatureLevel level() {
+        return FeatureLevel.LATEST;
+    }
+
     /** The topics beside the queues. */
     TopicBroker topics();
 

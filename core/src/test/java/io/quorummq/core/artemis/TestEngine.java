@@ -64,7 +64,7 @@ public final class TestEngine implements AutoCloseable {
     private final MemoryAlarm alarm;
     private final InstantSource clock;
     private UnaryOperator<String> edit;
-    private boolean knowTopics = true;
+    private volatile int featureLevel = Integer.MAX_VALUE;
     private Storage storage;
     private EmbeddedArtemis engine;
 
@@ -159,7 +159,7 @@ public final class TestEngine implements AutoCloseable {
                             .filter(known -> known.secretId().equals(id)),
                     clock,
                     new SecureRandom(),
-                    () -> knowTopics);
+                    needed -> needed <= featureLevel);
             started.start();
             return started;
         } catch (IOException e) {
@@ -193,9 +193,9 @@ public final class TestEngine implements AutoCloseable {
         engine = start();
     }
 
-    /** Whether all nodes that may lead next know topics. */
-    void haveAllKnowTopics(boolean all) {
-        knowTopics = all;
+    /** Sets the feature level of the cluster. It takes effect at once and survives a restart. */
+    public void featureLevel(int level) {
+        featureLevel = level;
     }
 
     Broker broker() {

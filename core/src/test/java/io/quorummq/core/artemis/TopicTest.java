@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.Page;
 import io.quorummq.core.queue.QueueAttributes;
 import io.quorummq.core.topic.SubscriptionName;
@@ -129,13 +130,13 @@ class TopicTest {
         try (var subscriber = engine.core()) {
             var session = subscriber.createSession();
             session.createConsumer(session.createTopic("mixed"));
-            engine.haveAllKnowTopics(false);
+            engine.featureLevel(FeatureLevel.ROLES);
 
             assertThatThrownBy(() -> topics.create("early")).hasMessageContaining("once every node of the cluster");
             assertThatThrownBy(() -> topics.subscribeHttp("mixed", "hook")).hasMessageContaining("once every node");
             assertThat(engine.broker().topics().find(new TopicName("early"))).isEmpty();
         } finally {
-            engine.haveAllKnowTopics(true);
+            engine.featureLevel(Integer.MAX_VALUE);
         }
     }
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.node;
 
+import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.BrokerConfiguration;
 import io.quorummq.core.artemis.EmbeddedArtemis;
 import io.quorummq.core.artemis.EngineSettings;
@@ -14,7 +15,6 @@ import io.quorummq.core.queue.Broker;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,7 +36,7 @@ final class ActiveBroker implements AutoCloseable {
             Credentials credentials,
             InstantSource clock,
             SecureRandom random,
-            BooleanSupplier areAllUpgraded) {
+            FeatureLevel level) {
         engine = new EmbeddedArtemis(
                 configuration,
                 EngineSettings.of(configuration.pluginSettings(new QueuePlugin()), budget),
@@ -45,7 +45,7 @@ final class ActiveBroker implements AutoCloseable {
                 credentials,
                 clock,
                 random,
-                areAllUpgraded);
+                level);
     }
 
     /** Has this post what waits for HTTP endpoints; to be set before the start. */

@@ -2,6 +2,7 @@
 package io.quorummq.node;
 
 import io.quorummq.config.LastLeader;
+import io.quorummq.core.FeatureLevel;
 import io.quorummq.replication.store.FileId;
 import org.jspecify.annotations.Nullable;
 
@@ -9,18 +10,12 @@ import org.jspecify.annotations.Nullable;
  * What the nodes of the cluster understand, whichever of them leads next. Whoever is about to store, or to send to other nodes, what
  * earlier versions cannot read asks {@link #allows} first. The level is raised when every node can do more, and never lowered.
  */
-final class ClusterLevel {
+final class ClusterLevel implements FeatureLevel {
     /**
      * What this version can do: one more whenever something is written that the version before cannot read. While nothing is, going
      * back to the version before stays possible.
      */
-    static final int OWN = 3;
-
-    /** From here on credentials may have roles and an older key. */
-    static final int ROLES = 2;
-
-    /** From here on there are CMQ's topics and subscriptions. */
-    static final int TOPICS = 3;
+    static final int OWN = OWNERSHIP;
 
     private final ClusterFiles files;
     private final int able;
@@ -37,8 +32,8 @@ final class ClusterLevel {
         return able;
     }
 
-    /** Whether every node that may lead reads what needs this level; once true it stays so. Cheap enough for each message. */
-    boolean allows(int needed) {
+    @Override
+    public boolean allows(int needed) {
         return needed <= inForce || needed <= inForce();
     }
 

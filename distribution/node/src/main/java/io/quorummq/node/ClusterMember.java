@@ -223,7 +223,7 @@ final class ClusterMember implements AutoCloseable {
                 credentials,
                 shard.queueClock(),
                 random,
-                () -> level.allows(ClusterLevel.TOPICS));
+                level);
         if (pusher != null) {
             broker.pushTo(pusher);
         }

@@ -7,6 +7,7 @@ import io.quorummq.cluster.ClusterRequest;
 import io.quorummq.cluster.CredentialChange;
 import io.quorummq.cluster.CredentialListing;
 import io.quorummq.core.Audit;
+import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.CredentialException;
 import io.quorummq.node.LeaderBroker.Serving;
@@ -79,11 +80,11 @@ final class CredentialCommands {
             requirePermissions(roles);
             return added.withRoles(roles);
         }
-        return hasPermissions && level.allows(ClusterLevel.ROLES) ? added.withRoles(List.of()) : added;
+        return hasPermissions && level.allows(FeatureLevel.ROLES) ? added.withRoles(List.of()) : added;
     }
 
     private void requireLevel() throws PeerRefusal {
-        if (!level.allows(ClusterLevel.ROLES)) {
+        if (!level.allows(FeatureLevel.ROLES)) {
             throw new PeerRefusal("credentials can have roles and a second key when every node of the cluster can read"
                     + " them: install this version on all of them first; 'quorummq cluster status' names those that"
                     + " are older");

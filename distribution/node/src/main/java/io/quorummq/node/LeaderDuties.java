@@ -7,6 +7,7 @@ import io.quorummq.config.ArtemisUsers;
 import io.quorummq.config.BrokerBehaviour;
 import io.quorummq.config.LastLeader;
 import io.quorummq.core.ConfigurationException;
+import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.thread.Unattended;
 import io.quorummq.replication.leadership.LeaderFiles;
 import java.io.IOException;
@@ -67,7 +68,7 @@ final class LeaderDuties {
 
     /** Whether there are credentials now that the cluster does not have yet. */
     private boolean takeOverUsers(int level) {
-        if (level < ClusterLevel.ROLES && !users.credentials().isEmpty()) {
+        if (level < FeatureLevel.ROLES && !users.credentials().isEmpty()) {
             LOG.warn(
                     "The users of artemis-users.properties have roles, which older nodes cannot read: they are taken over"
                             + " by the first leader after all nodes are new");

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.node;
 
+import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.BrokerConfiguration;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.memory.MemoryAlarm;
@@ -134,7 +135,7 @@ final class Rehearsal {
                 secretId -> Optional.of(credential),
                 clock,
                 random,
-                () -> true)) {
+                FeatureLevel.LATEST)) {
             broker.start();
             new RehearsalClients(broker, credential, clock, random, wanted)
                     .visit(new QueueName("rehearsal-" + time), time == 0 ? MESSAGES_FIRST : MESSAGES);

@@ -3,6 +3,7 @@ package io.quorummq.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.BrokerConfiguration;
 import io.quorummq.core.memory.MemoryAlarm;
 import io.quorummq.core.memory.MemoryBudget;
@@ -63,6 +64,6 @@ final class LeaderBrokerTest {
                 secretId -> Optional.empty(),
                 InstantSource.system(),
                 new SecureRandom(),
-                () -> true);
+                FeatureLevel.LATEST);
     }
 }

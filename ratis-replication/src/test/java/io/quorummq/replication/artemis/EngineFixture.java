@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.artemis;
 
+import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.BrokerConfiguration;
 import io.quorummq.core.artemis.EmbeddedArtemis;
 import io.quorummq.core.artemis.EngineSettings;
@@ -82,7 +83,7 @@ public final class EngineFixture {
                         .filter(known -> !isRemoved && known.secretId().equals(id)),
                 InstantSource.system(),
                 new SecureRandom(),
-                () -> true);
+                FeatureLevel.LATEST);
     }
 
     /** Ends all connections, as the removal of their credential does, which is there again then. */

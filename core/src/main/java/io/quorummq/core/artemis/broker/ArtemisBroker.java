@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.broker;
 
 import io.quorummq.core.CmqError;
+import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.Permission;
 import io.quorummq.core.artemis.catalog.DeletionRules;
 import io.quorummq.core.artemis.catalog.QueueLookup;
@@ -58,7 +59,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BooleanSupplier;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.Queue;
@@ -80,7 +80,6 @@ public final class ArtemisBroker implements Broker {
     private final TopicBroker topics;
     private final Traces traces;
     private final Tenants tenants;
-    private final BooleanSupplier areAllUpgraded;
 
     public ArtemisBroker(
             ActiveMQServer server,
@@ -89,9 +88,7 @@ public final class ArtemisBroker implements Broker {
             SendLimits limits,
             RepeatedSends repeatedSends,
             HeldAnswers answers,
-            Credentials credentials,
-            BooleanSupplier areAllUpgraded) {
-        this.areAllUpgraded = areAllUpgraded;
+            Credentials credentials) {
         this.server = server;
         this.repeatedSends = repeatedSends;
         this.context = context;
@@ -108,11 +105,16 @@ public final class ArtemisBroker implements Broker {
                 context.part(TenantEngine.class),
                 credentials,
                 permissions::mayManage,
-                areAllUpgraded,
+                context.level(),
                 control,
                 context.clock());
         this.topics = new ArtemisTopics(
                 server, context.part(TopicEngine.class), permissions, limits, context.clock(), control);
+    }
+
+    @Override
+    public FeatureLevel level() {
+        return context.level();
     }
 
     @Override
@@ -351,7 +353,7 @@ public final class ArtemisBroker implements Broker {
 
     private void requireAllToKnow(QueueAttributes attributes) {
         attributes.optional().forEach((attribute, value) -> {
-            if (!areAllUpgraded.getAsBoolean()) {
+            if (!level().allows(FeatureLevel.TOPICS)) {
                 throw CmqError.PARAMETERS_ERROR.because(
                         attribute.parameter(),
                         value,

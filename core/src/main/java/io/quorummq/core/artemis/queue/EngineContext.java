@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue;
 
+import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.deadletter.QueueRules;
 import io.quorummq.core.artemis.lease.LeaseLimits;
 import io.quorummq.core.artemis.part.EnginePart;
@@ -21,14 +22,26 @@ public final class EngineContext {
     private final GateQueues queues = new GateQueues();
     private final LeaseLimits leaseLimits;
     private final MemoryBudget budget;
+    private final FeatureLevel level;
     private List<EnginePart> parts = List.of();
     private volatile boolean serving;
 
-    public EngineContext(LeaseLimits leaseLimits, MemoryBudget budget, InstantSource clock, RandomGenerator random) {
+    public EngineContext(
+            LeaseLimits leaseLimits,
+            MemoryBudget budget,
+            InstantSource clock,
+            RandomGenerator random,
+            FeatureLevel level) {
         this.leaseLimits = leaseLimits;
         this.budget = budget;
         this.clock = clock;
         this.random = random;
+        this.level = level;
+    }
+
+    /** The feature level of the cluster, which decides what may be stored. */
+    public FeatureLevel level() {
+        return level;
     }
 
     /** The memory that this engine may use. */

@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.rewind;
 
 import io.quorummq.core.CmqError;
+import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.catalog.QueueRecords;
 import io.quorummq.core.artemis.part.EnginePart;
 import io.quorummq.core.artemis.queue.EngineContext;
@@ -19,7 +20,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.RoutingType;
@@ -45,7 +45,7 @@ public final class RewindEngine implements EnginePart, ActiveMQServerQueuePlugin
     private final ActiveMQServer server;
     private final EngineContext context;
     private final RewindDisk disk;
-    private final BooleanSupplier areAllUpgraded;
+    private final FeatureLevel level;
     private final Map<Long, PageRetention> retentions = new ConcurrentHashMap<>();
 
     /** Those that keep something, or are to: the others, which may be many, are not looked at each second. */
@@ -59,13 +59,12 @@ public final class RewindEngine implements EnginePart, ActiveMQServerQueuePlugin
      * Keeps nothing yet.
      *
      * @param diskMax how many bytes of the disk all queues together may take for it
-     * @param areAllUpgraded whether every node that may lead next knows what is stored here
      */
-    public RewindEngine(ActiveMQServer server, EngineContext context, long diskMax, BooleanSupplier areAllUpgraded) {
+    public RewindEngine(ActiveMQServer server, EngineContext context, long diskMax) {
         this.server = server;
         this.context = context;
         this.disk = new RewindDisk(server.getConfiguration(), diskMax);
-        this.areAllUpgraded = areAllUpgraded;
+        this.level = context.level();
     }
 
     /** Every queue that CMQ callers may see can be rewound some day. */
@@ -89,7 +88,7 @@ public final class RewindEngine implements EnginePart, ActiveMQServerQueuePlugin
         if (!time.isZero()) {
             inUse.put(queueId, retention);
         }
-        if (!time.isZero() && !areAllUpgraded.getAsBoolean()) {
+        if (!time.isZero() && !level.allows(FeatureLevel.TOPICS)) {
             return; // an older leader would delete the pages
         }
         try {

@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.tenant;
 
 import io.quorummq.core.CmqError;
+import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.credential.Credentials;
 import io.quorummq.core.tenant.Quota;
 import io.quorummq.core.tenant.Tenant;
@@ -17,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.activemq.artemis.core.postoffice.Binding;
@@ -34,7 +34,7 @@ public record ArtemisTenants(
         TenantEngine engine,
         Credentials credentials,
         Predicate<String> operators,
-        BooleanSupplier areAllUpgraded,
+        FeatureLevel level,
         Calls control,
         InstantSource clock)
         implements Tenants {
@@ -176,7 +176,7 @@ public record ArtemisTenants(
 
     private void requireUpgrade(TenantName name) {
         require(
-                areAllUpgraded.getAsBoolean(),
+                level.allows(FeatureLevel.TOPICS),
                 name,
                 "tenants once every node knows them; 'quorummq cluster status' names those that are older");
     }

@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.topic;
 
 import io.quorummq.core.CmqError;
+import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.Limits;
 import io.quorummq.core.artemis.part.Ids;
 import io.quorummq.core.artemis.tenant.TenantEngine;
@@ -16,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BooleanSupplier;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
@@ -32,7 +32,7 @@ final class TopicCatalog {
     private final TopicRecords records;
     private final TenantEngine tenants;
     private final InstantSource clock;
-    private final BooleanSupplier areAllUpgraded;
+    private final FeatureLevel level;
     /** What is stored, by name. */
     private final Map<String, Topic> told = new ConcurrentHashMap<>();
 
@@ -40,13 +40,13 @@ final class TopicCatalog {
             ActiveMQServer server,
             TopicRecords records,
             InstantSource clock,
-            BooleanSupplier areAllUpgraded,
+            FeatureLevel level,
             TenantEngine tenants) {
         this.tenants = tenants;
         this.server = server;
         this.records = records;
         this.clock = clock;
-        this.areAllUpgraded = areAllUpgraded;
+        this.level = level;
     }
 
     /** Artemis has not looked for addresses yet that nobody uses. */
@@ -140,7 +140,7 @@ final class TopicCatalog {
 
     /** An older leader would publish past the subscriptions. */
     private void requireAllToKnowTopics(TopicName name) {
-        if (!areAllUpgraded.getAsBoolean()) {
+        if (!level.allows(FeatureLevel.TOPICS)) {
             throw CmqError.PARAMETERS_ERROR.because(
                     "topicName",
                     name,

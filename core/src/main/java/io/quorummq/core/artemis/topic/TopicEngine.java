@@ -16,7 +16,6 @@ import io.quorummq.core.topic.Topic;
 import io.quorummq.core.topic.TopicName;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
@@ -43,18 +42,12 @@ public final class TopicEngine implements EnginePart, ActiveMQServerQueuePlugin,
     private final PublishRules rules;
     private boolean isRead;
 
-    /** @param areAllUpgraded whether every node that may lead next serves what is stored here */
-    public TopicEngine(
-            ActiveMQServer server,
-            EngineContext context,
-            SendLimits limits,
-            BooleanSupplier areAllUpgraded,
-            TenantEngine tenants) {
+    public TopicEngine(ActiveMQServer server, EngineContext context, SendLimits limits, TenantEngine tenants) {
         this.tenants = tenants;
         this.server = server;
         var clock = context.clock();
         var records = new TopicRecords(server::getStorageManager);
-        this.catalog = new TopicCatalog(server, records, clock, areAllUpgraded, tenants);
+        this.catalog = new TopicCatalog(server, records, clock, context.level(), tenants);
         this.subscriptions = new Subscriptions(server, records, clock);
         var lookup = new QueueLookup(server, context.queues());
         this.subscribers = new Subscribers(server, lookup, new Room(server, limits), clock);

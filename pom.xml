@@ -13,6 +13,7 @@
     </license>
   </licenses>
   <modules>
+    <module>test-support</module>
     <module>core</module>
     <module>ratis-replication</module>
     <module>cmq-rest-bridge</module>
@@ -57,9 +58,12 @@
     <awaitility.version>4.3.0</awaitility.version>
     <archunit.version>1.5.0</archunit.version>
     <cmq-sdk.version>1.0.7</cmq-sdk.version>
-    <!-- What passes at its second attempt is reported as a flake, to be looked into; it does not fail the build. -->
+    <!-- RerunGuard of test-support, on which every module depends, limits reruns to failures of the environment. -->
     <surefire.rerunFailingTestsCount>1</surefire.rerunFailingTestsCount>
     <failsafe.rerunFailingTestsCount>1</failsafe.rerunFailingTestsCount>
+    <!-- Failsafe does not read skipTests. -->
+    <skipTests>false</skipTests>
+    <skipITs>${skipTests}</skipITs>
     <!-- The profile "coverage" puts its agent here. -->
     <argLine></argLine>
   </properties>
@@ -87,6 +91,12 @@
         <version>${netty.version}</version>
         <type>pom</type>
         <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.quorummq</groupId>
+        <artifactId>test-support</artifactId>
+        <version>${project.version}</version>
+        <scope>test</scope>
       </dependency>
       <dependency>
         <groupId>io.quorummq</groupId>

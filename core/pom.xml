@@ -10,6 +10,10 @@
   <name>QuorumMQ core</name>
   <dependencies>
     <dependency>
+      <groupId>io.quorummq</groupId>
+      <artifactId>test-support</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.apache.artemis</groupId>
       <artifactId>artemis-server</artifactId>
     </dependency>

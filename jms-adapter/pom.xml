@@ -10,6 +10,10 @@
   <name>QuorumMQ JMS adapter</name>
   <dependencies>
     <dependency>
+      <groupId>io.quorummq</groupId>
+      <artifactId>test-support</artifactId>
+    </dependency>
+    <dependency>
       <groupId>jakarta.jms</groupId>
       <artifactId>jakarta.jms-api</artifactId>
     </dependency>

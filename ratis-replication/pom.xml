@@ -11,6 +11,10 @@
   <dependencies>
     <dependency>
       <groupId>io.quorummq</groupId>
+      <artifactId>test-support</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.quorummq</groupId>
       <artifactId>core</artifactId>
     </dependency>
     <dependency>

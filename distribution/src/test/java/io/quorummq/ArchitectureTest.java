@@ -50,6 +50,7 @@ final class ArchitectureTest {
         product = new ClassFileImporter()
                 .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
                 .withImportOption(location -> !location.contains("-tests.jar"))
+                .withImportOption(location -> !location.contains("io/quorummq/testing/"))
                 .importPackages("io.quorummq");
     }
 

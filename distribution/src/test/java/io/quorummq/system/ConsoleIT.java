@@ -34,6 +34,7 @@ import org.openqa.selenium.Keys;
 /** An operator's day in a browser, at a follower of three nodes. All tests share the cluster, which the last ones break. */
 @Tag("fault")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("timing")
 final class ConsoleIT {
     private static final Credential OPERATOR = new Credential("operator", "keyForTests");
     private static final String MARKUP = "<img src=x onerror=alert(1)>";

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Whoever talks nonsense to a port of a real node costs little, and hurts nobody. */
 @Tag("fault")
+@Tag("timing")
 class PortsIT {
     private static final byte[] SASL_HEADER = {'A', 'M', 'Q', 'P', 3, 1, 0, 0};
     private static final int MEGABYTE = 1 << 20;

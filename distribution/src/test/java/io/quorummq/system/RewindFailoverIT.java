@@ -10,6 +10,7 @@ import io.quorummq.cmqclient.ReceivedMessage;
 import io.quorummq.config.Port;
 import io.quorummq.openwire.ClassicClient;
 import io.quorummq.replication.identity.Pause;
+import io.quorummq.testing.TestSeed;
 import io.quorummq.torture.cluster.LocalCluster;
 import jakarta.jms.Connection;
 import jakarta.jms.ConnectionFactory;
@@ -56,8 +57,7 @@ final class RewindFailoverIT {
 
     @Test
     void everyRewindIsExact(@TempDir Path directory) throws Exception {
-        var seed = Long.getLong("seed", System.nanoTime());
-        LOG.error("seed {}", seed);
+        var seed = TestSeed.get();
         var random = new Random(seed);
         TestCluster.in(directory).use(made -> {
             cluster = made;

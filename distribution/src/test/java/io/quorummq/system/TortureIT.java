@@ -6,6 +6,7 @@ import static java.util.concurrent.CompletableFuture.supplyAsync;
 import static java.util.stream.Collectors.partitioningBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorummq.testing.TestSeed;
 import io.quorummq.torture.cluster.Need;
 import io.quorummq.torture.cluster.Outcome;
 import io.quorummq.torture.fault.Fault;
@@ -43,7 +44,7 @@ final class TortureIT {
     private static final Duration TIME_MAX = Duration.ofMinutes(30);
     private static final Duration LONGEST = Duration.ofSeconds(3);
     /** {@code -Dquorummq.test.seed=} repeats another order of faults. */
-    private static final int SEED = Integer.getInteger("quorummq.test.seed", 1);
+    private static final long SEED = Long.getLong(TestSeed.PROPERTY, 1);
 
     /** About half of the time, and all that measures, or has most to write: one cluster is given these, another one the rest beside it. */
     private static final Set<String> ON_THE_FIRST = Set.of(

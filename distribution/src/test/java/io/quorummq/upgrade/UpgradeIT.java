@@ -9,6 +9,7 @@ import static org.awaitility.Awaitility.await;
 import io.quorummq.cluster.ClusterStatus;
 import io.quorummq.cluster.Levels;
 import io.quorummq.config.Installation;
+import io.quorummq.testing.TestSeed;
 import io.quorummq.torture.cluster.ClusterSettings;
 import io.quorummq.torture.cluster.LocalCluster;
 import io.quorummq.torture.cluster.LocalNode;
@@ -85,7 +86,7 @@ final class UpgradeIT {
                 LoadSettings.of(BODY_LENGTH, MESSAGES_PER_SECOND).withDelaysTo(DELAY_SECONDS_MAX),
                 System::nanoTime,
                 InstantSource.system(),
-                new SplittableRandom());
+                new SplittableRandom(TestSeed.get()));
         load.start();
     }
 

@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.quorummq.core.message.Delivery;
 import io.quorummq.core.message.NewMessage;
 import io.quorummq.core.queue.QueueAttributes;
+import io.quorummq.testing.TestSeed;
 import jakarta.jms.JMSException;
 import jakarta.jms.Session;
 import jakarta.jms.TextMessage;
@@ -61,7 +62,7 @@ class GateContentionTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void everyMessageIsFinishedOnceAndLeasedToOneAtATime(boolean paging) throws Exception {
-        var seed = new Random().nextLong();
+        var seed = TestSeed.get();
         try (var engine = paging ? TestEngine.paging(home) : TestEngine.in(home)) {
             engine.create(visibility());
             var workers = new ArrayList<Future<?>>();

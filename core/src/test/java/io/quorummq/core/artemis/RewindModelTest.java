@@ -5,6 +5,7 @@ import static io.quorummq.core.artemis.TestEngine.now;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorummq.core.message.Delivery;
+import io.quorummq.testing.TestSeed;
 import jakarta.jms.JMSException;
 import jakarta.jms.Session;
 import java.nio.file.Path;
@@ -43,8 +44,7 @@ class RewindModelTest {
     Path home;
 
     static LongStream seeds() {
-        var seed = Long.getLong("quorummq.test.rewind.seed");
-        return seed == null ? new Random().longs(3, 0, 1_000_000) : LongStream.of(seed);
+        return new Random(TestSeed.get()).longs(3, 0, 1_000_000);
     }
 
     @ParameterizedTest

@@ -4,6 +4,7 @@ package io.quorummq.core.artemis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorummq.core.artemis.Clients.Protocol;
+import io.quorummq.testing.TestSeed;
 import jakarta.jms.BytesMessage;
 import java.io.ByteArrayInputStream;
 import java.io.ObjectInputStream;
@@ -93,7 +94,7 @@ class SharedBodyTest {
     @ParameterizedTest
     @EnumSource(names = {"CORE", "AMQP"})
     void bytesAreTextOverCmqIfTheyAreUtf8AndElseBase64(Protocol from) throws Exception {
-        var seed = new Random().nextLong();
+        var seed = TestSeed.get();
         var random = new byte[MEBIBYTE];
         new Random(seed).nextBytes(random);
         for (var bytes : List.of(new byte[] {(byte) 0xff, 0, (byte) 0xc3, 40}, Arrays.copyOf(random, 3), random)) {

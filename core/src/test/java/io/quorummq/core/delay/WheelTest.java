@@ -3,6 +3,7 @@ package io.quorummq.core.delay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorummq.testing.TestSeed;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Random;
@@ -41,7 +42,7 @@ final class WheelTest {
     /** The promises that movers rely on, for any time and any delay. */
     @Test
     void everyMessageGoesDownRingByRingAndIsLookedAtInTime() {
-        var seed = new Random().nextLong();
+        var seed = TestSeed.get();
         var random = new Random(seed);
         for (var i = 0; i < 20_000; i++) {
             var sent = NOON + random.nextInt(1 << 30);

@@ -3,6 +3,7 @@ package io.quorummq.core.topic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorummq.testing.TestSeed;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Random;
@@ -11,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 /** When a message is pushed again, as CMQ's documents say it. */
 class RetryPolicyTest {
-    private final long seed = System.nanoTime();
+    private final long seed = TestSeed.get();
     private final Random random = new Random(seed);
 
     @Test

@@ -3,6 +3,7 @@ package io.quorummq.core.visibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorummq.testing.TestSeed;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -168,7 +169,7 @@ class VisibilityTableTest {
 
     @Test
     void doesWhatANaiveTableDoes() {
-        var seed = new Random().nextLong();
+        var seed = TestSeed.get();
         var random = new Random(seed);
         var model = new Model();
         var now = 0L;

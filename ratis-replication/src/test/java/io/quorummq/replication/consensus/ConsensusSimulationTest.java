@@ -5,16 +5,16 @@ import static java.lang.System.Logger.Level.DEBUG;
 import static java.lang.System.Logger.Level.INFO;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorummq.testing.TestSeed;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
-import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /**
  * Three replicas with the product's state machine, files, fence and writer, on simulated disks and a simulated log.
- * {@code -Dquorummq.test.simulation.seed=} repeats a run, {@code -Dquorummq.test.simulation.steps=} sets its length.
+ * {@code -Dquorummq.test.seed=} repeats a run, {@code -Dquorummq.test.simulation.steps=} sets its length.
  */
 final class ConsensusSimulationTest {
     private static final System.Logger LOG = System.getLogger(ConsensusSimulationTest.class.getName());
@@ -22,11 +22,10 @@ final class ConsensusSimulationTest {
     private static final int STEPS_A_WORLD = 10_000;
     private static final int LYING_WORLDS_MAX = 200;
 
-    private final long seed = Long.getLong("quorummq.test.simulation.seed", new SplittableRandom().nextLong());
+    private final long seed = TestSeed.get();
 
     @Test
     void replicasStayEqualAndKeepWhatWasAcknowledgedWhateverHappensToThem() {
-        LOG.log(INFO, "-Dquorummq.test.simulation.seed={0}", Long.toString(seed));
         var counts = new TreeMap<String, Long>();
         long started = System.nanoTime();
         for (long done = 0, world = seed; done < STEPS; done += STEPS_A_WORLD, world++) {

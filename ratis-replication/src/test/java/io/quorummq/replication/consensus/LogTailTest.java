@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorummq.replication.leadership.Acks;
+import io.quorummq.testing.TestSeed;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -108,7 +109,7 @@ final class LogTailTest {
         var log = copyOf(SHORT);
         var open = openSegment(log);
         var end = entryOffsets(Files.readAllBytes(open)).get(21);
-        var seed = new Random().nextLong();
+        var seed = TestSeed.get();
         for (var i = 0; i < 50; i++) {
             var random = new Random(seed + i);
             var garbage = new byte[1 + random.nextInt(3_000)];

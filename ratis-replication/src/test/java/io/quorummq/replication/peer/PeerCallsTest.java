@@ -25,10 +25,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two ends of the port between nodes, over real sockets. */
+@Tag("timing")
 final class PeerCallsTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorummq.testing.TestSeed;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -98,7 +99,7 @@ final class EntryTest {
 
     @Test
     void whateverIsCutOrChangedIsRefusedAndNothingElseHappens() {
-        long seed = Long.getLong("store.simulation.seed", 42);
+        long seed = Long.getLong(TestSeed.PROPERTY, 42);
         var random = new SplittableRandom(seed);
         var whole = new Entry(
                         1,

@@ -4,6 +4,7 @@ package io.quorummq.replication.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorummq.testing.TestSeed;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -11,15 +12,14 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** A replica that gets its files from another one, killed wherever it hurts. {@code -Dstore.simulation.seed=} repeats a run. */
+/** A replica that gets its files from another one, killed wherever it hurts. {@code -Dquorummq.test.seed=} repeats a run. */
 final class SnapshotInstallationTest {
     private static final System.Logger LOG = System.getLogger(SnapshotInstallationTest.class.getName());
 
-    private final long seed = Long.getLong("store.simulation.seed", new SplittableRandom().nextLong());
+    private final long seed = TestSeed.get();
 
     @Test
     void anInstallationKilledAtAnyStepEndsInTheOldStateOrTheNewOne() {
-        LOG.log(System.Logger.Level.INFO, "-Dstore.simulation.seed={0}", Long.toString(seed));
         int old = 0;
         int fresh = 0;
         for (int round = 0; round < 10 * Integer.getInteger("store.simulation.effort", 1); round++) {

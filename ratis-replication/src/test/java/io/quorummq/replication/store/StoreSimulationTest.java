@@ -5,15 +5,13 @@ import static java.lang.System.Logger.Level.INFO;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorummq.testing.TestSeed;
 import java.nio.ByteBuffer;
-import java.util.SplittableRandom;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInfo;
 
 /**
- * The store against a simple model, on a disk that loses and tears what was not fsynced. {@code -Dstore.simulation.seed=} repeats a
+ * The store against a simple model, on a disk that loses and tears what was not fsynced. {@code -Dquorummq.test.seed=} repeats a
  * run, {@code -Dstore.simulation.effort=} multiplies its length.
  */
 @Tag("slow")
@@ -21,14 +19,9 @@ final class StoreSimulationTest {
     private static final System.Logger LOG = System.getLogger(StoreSimulationTest.class.getName());
     private static final int EFFORT = Integer.getInteger("store.simulation.effort", 1);
 
-    private final long seed = Long.getLong("store.simulation.seed", new SplittableRandom().nextLong());
+    private final long seed = TestSeed.get();
     private long steps;
     private long cuts;
-
-    @BeforeEach
-    void printSeed(TestInfo test) {
-        LOG.log(INFO, "{0}: -Dstore.simulation.seed={1}", test.getDisplayName(), Long.toString(seed));
-    }
 
     @Test
     void filesAreWhatTheLogSaysAfterAPowerCutAtEachDiskStep() {

@@ -1,0 +1,28 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.quorummq</groupId>
+    <artifactId>quorummq-parent</artifactId>
+    <version>${revision}</version>
+  </parent>
+  <artifactId>test-support</artifactId>
+  <name>QuorumMQ test support</name>
+
+  <dependencies>
+    <dependency>
+      <groupId>org.junit.platform</groupId>
+      <artifactId>junit-platform-launcher</artifactId>
+    </dependency>
+  </dependencies>
+
+  <build>
+    <!-- The launcher of a source checkout rebuilds the product when anything in a src/main directory changes. -->
+    <sourceDirectory>src/fixtures/java</sourceDirectory>
+    <resources>
+      <resource>
+        <directory>src/fixtures/resources</directory>
+      </resource>
+    </resources>
+  </build>
+</project>

@@ -38,6 +38,7 @@
     <jetty.version>12.1.14</jetty.version>
     <jersey.version>3.1.12</jersey.version>
     <jackson.version>2.22.4</jackson.version>
+    <commons-text.version>1.15.0</commons-text.version>
     <picocli.version>4.7.7</picocli.version>
     <micrometer.version>1.17.0</micrometer.version>
     <opentelemetry.version>1.68.0</opentelemetry.version>
@@ -231,6 +232,11 @@
         <groupId>org.glassfish.jersey.inject</groupId>
         <artifactId>jersey-hk2</artifactId>
         <version>${jersey.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.commons</groupId>
+        <artifactId>commons-text</artifactId>
+        <version>${commons-text.version}</version>
       </dependency>
       <dependency>
         <groupId>com.fasterxml.jackson.core</groupId>

@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis;
 
 import io.quorummq.core.ConfigurationException;
+import io.quorummq.core.artemis.configuration.AcceptorProbe;
 import java.util.Map;
 import org.apache.activemq.artemis.api.core.TransportConfiguration;
 import org.apache.activemq.artemis.core.remoting.impl.netty.TransportConstants;
@@ -41,7 +42,10 @@ final class AcceptorChecks {
         for (var acceptor : configuration.artemis().getAcceptorConfigurations()) {
             var opened = remoting.getAcceptor(acceptor.getName());
             if (opened == null || (opened.isAutoStart() && !opened.isStarted())) {
-                throw refusal(acceptor, "it did not open; the log says why");
+                throw new AcceptorProbe(acceptor)
+                        .failure()
+                        .map(ConfigurationException::new)
+                        .orElseGet(() -> refusal(acceptor, "it did not open; the log says why"));
             }
         }
     }

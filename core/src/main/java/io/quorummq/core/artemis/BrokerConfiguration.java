@@ -2,7 +2,11 @@
 package io.quorummq.core.artemis;
 
 import io.quorummq.core.ConfigurationException;
+import io.quorummq.core.artemis.configuration.AcceptorProbe;
+import io.quorummq.core.artemis.configuration.BrokerProperties;
 import io.quorummq.core.artemis.configuration.BrokerXml;
+import io.quorummq.core.artemis.configuration.Finding;
+import io.quorummq.core.artemis.configuration.SecurityReview;
 import io.quorummq.core.artemis.security.Permissions;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -11,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.activemq.artemis.api.core.TransportConfiguration;
 import org.apache.activemq.artemis.core.config.Configuration;
 import org.apache.activemq.artemis.core.config.MetricsConfiguration;
@@ -19,11 +23,10 @@ import org.apache.activemq.artemis.core.config.impl.FileConfiguration;
 import org.apache.activemq.artemis.core.config.impl.LegacyJMSConfiguration;
 import org.apache.activemq.artemis.core.remoting.impl.netty.NettyAcceptorFactory;
 import org.apache.activemq.artemis.core.remoting.impl.netty.TransportConstants;
-import org.w3c.dom.Element;
 
 /**
  * A {@code broker.xml}: a normal Artemis file whose {@code <broker-plugin>} elements also carry our own settings. System
- * properties fill its placeholders ({@code ${name:default}}).
+ * properties fill its placeholders ({@code ${name:default}}), and {@link BrokerProperties} override it.
  */
 public final class BrokerConfiguration {
     /** The name of the acceptor that {@link #secluded()} has. */
@@ -35,18 +38,28 @@ public final class BrokerConfiguration {
     private static final Pattern NO_SIZE = Pattern.compile("^Failed to parse long value from (.*)$");
 
     private final BrokerXml xml;
+    private final BrokerProperties properties;
     private final Path home;
     private final Configuration artemis;
     private final List<PluginSettings> ours;
     private final List<String> warnings;
+    private final List<Finding> propertyFindings;
 
     private BrokerConfiguration(
-            BrokerXml xml, Path home, Configuration artemis, List<PluginSettings> ours, List<String> warnings) {
+            BrokerXml xml,
+            BrokerProperties properties,
+            Path home,
+            Configuration artemis,
+            List<PluginSettings> ours,
+            List<String> warnings,
+            List<Finding> propertyFindings) {
         this.xml = xml;
+        this.properties = properties;
         this.home = home;
         this.artemis = artemis;
         this.ours = List.copyOf(ours);
         this.warnings = List.copyOf(warnings);
+        this.propertyFindings = List.copyOf(propertyFindings);
     }
 
     /**
@@ -61,8 +74,12 @@ public final class BrokerConfiguration {
             throw new ConfigurationException(fault.toString());
         });
         xml.passOver();
+        var properties = BrokerProperties.beside(file, home);
+        properties.faults().stream().findFirst().ifPresent(fault -> {
+            throw new ConfigurationException(fault);
+        });
         try {
-            return of(xml, home);
+            return of(xml, properties, home);
         } catch (ConfigurationException e) {
             throw new ConfigurationException(file + ": " + e.getMessage(), e);
         }
@@ -70,13 +87,14 @@ public final class BrokerConfiguration {
 
     /** The same as it was read, whatever the file says by now: an engine changes the one that it is given. */
     public BrokerConfiguration again() {
-        return of(xml, home);
+        return of(xml, properties, home);
     }
 
     /** Refusals name neither file nor line. */
-    static BrokerConfiguration of(BrokerXml xml, Path home) {
+    static BrokerConfiguration of(BrokerXml xml, BrokerProperties properties, Path home) {
         var artemis = new FileConfiguration();
         parse(xml, artemis);
+        var propertyFindings = properties.applyTo(artemis);
         var ours = new ArrayList<PluginSettings>();
         for (var plugin : List.copyOf(artemis.getBrokerPlugins())) {
             if (plugin instanceof PluginSettings settings) {
@@ -97,7 +115,7 @@ public final class BrokerConfiguration {
         if (ours.isEmpty()) {
             AcceptorPlaces.ofThisProcess().applyTo(artemis);
         }
-        return new BrokerConfiguration(xml, home, artemis, ours, warnings);
+        return new BrokerConfiguration(xml, properties, home, artemis, ours, warnings, propertyFindings);
     }
 
     /** One at a time: even to read them changes the elements, which remember where one was. */
@@ -112,14 +130,13 @@ public final class BrokerConfiguration {
                 new LegacyJMSConfiguration(artemis).parse(xml.jms().get(), url);
             }
         } catch (Exception e) {
-            throw new ConfigurationException(culprit(e, plugins(core)) + firstLine(e), e);
+            throw new ConfigurationException(culprit(e, plugins(xml)) + firstLine(e), e);
         }
     }
 
-    private static List<String> plugins(Element core) {
-        var elements = core.getElementsByTagName("broker-plugin");
-        return IntStream.range(0, elements.getLength())
-                .mapToObj(i -> ((Element) elements.item(i)).getAttribute("class-name"))
+    private static List<String> plugins(BrokerXml xml) {
+        return xml.elements("broker-plugin").stream()
+                .map(plugin -> plugin.getAttribute("class-name"))
                 .toList();
     }
 
@@ -163,6 +180,24 @@ public final class BrokerConfiguration {
     /** What an operator should know of the file, although it can be used. */
     public List<String> warnings() {
         return warnings;
+    }
+
+    /** The settings that have no effect or do not work as written. Opens the key stores of the acceptors. */
+    public List<Finding> findings() {
+        return Stream.concat(propertyFindings.stream(), SecurityReview.of(artemis, xml, properties).stream())
+                .toList();
+    }
+
+    /** A probe for each acceptor, which tells whether it could be opened. */
+    public List<AcceptorProbe> acceptorProbes() {
+        return artemis.getAcceptorConfigurations().stream()
+                .map(AcceptorProbe::new)
+                .toList();
+    }
+
+    /** The entries of {@code broker.properties} that must be the same on all nodes of a cluster, as text. */
+    public String clusterWideProperties() {
+        return properties.clusterWide();
     }
 
     /** Whether it has {@code <security-settings>}; without them every credential may do everything. */

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilderFactory;
 import javax.xml.parsers.ParserConfigurationException;
@@ -40,7 +41,7 @@ public final class BrokerXml {
         if (!Files.isReadable(file)) {
             throw new ConfigurationException("there is no readable configuration file " + file);
         }
-        var document = empty();
+        var document = emptyDocument();
         var included = new ArrayList<Path>();
         new ElementReader(file, home, document, included).read();
         var core = first(document, CORE)
@@ -48,7 +49,7 @@ public final class BrokerXml {
         return new BrokerXml(file, core, first(document, "jms"), included);
     }
 
-    private static Document empty() {
+    static Document emptyDocument() {
         try {
             return DocumentBuilderFactory.newInstance().newDocumentBuilder().newDocument();
         } catch (ParserConfigurationException e) {
@@ -67,6 +68,14 @@ public final class BrokerXml {
     /** What Artemis reads. */
     public Element core() {
         return core;
+    }
+
+    /** The elements of this name at any depth of {@link #core()}. */
+    public List<Element> elements(String name) {
+        var elements = core.getElementsByTagName(name);
+        return IntStream.range(0, elements.getLength())
+                .mapToObj(i -> (Element) elements.item(i))
+                .toList();
     }
 
     /** Those that it includes. */

@@ -11,11 +11,11 @@ import org.apache.activemq.artemis.utils.XMLUtil;
  * What {@code ${name:default}} stands for: a system property or a variable of the environment, as in Artemis. The names that Artemis'
  * own start script sets mean the home.
  */
-record Placeholders(Path home) {
+public record Placeholders(Path home) {
     private static final Pattern OF_THE_SCRIPT =
             Pattern.compile("\\$\\{\\s*(artemis\\.instance|artemis\\.instance\\.etc|data\\.dir)\\s*(:[^}]*)?\\}");
 
-    String fill(String text) {
+    public String fill(String text) {
         var places = Map.of(
                 "artemis.instance", home,
                 "artemis.instance.etc", home.resolve("etc"),

@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.survey;
 
 import io.quorummq.core.ConfigurationException;
+import io.quorummq.core.artemis.configuration.BrokerProperties;
 import io.quorummq.core.artemis.configuration.BrokerXml;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -107,9 +108,12 @@ public final class OldInstance {
         return directory.resolve(text(core, element).orElse(usual)).normalize();
     }
 
-    private static Optional<String> text(Element core, String element) {
-        return Optional.ofNullable(core.getElementsByTagName(element).item(0))
-                .map(found -> found.getTextContent().strip())
+    /** The value in {@code broker.properties}, which overrides {@code broker.xml}, else the text of the element. */
+    private Optional<String> text(Element core, String element) {
+        return BrokerProperties.beside(directory.resolve("etc").resolve("broker.xml"), directory)
+                .valueOf(element)
+                .or(() -> Optional.ofNullable(core.getElementsByTagName(element).item(0))
+                        .map(found -> found.getTextContent().strip()))
                 .filter(text -> !text.isEmpty());
     }
 

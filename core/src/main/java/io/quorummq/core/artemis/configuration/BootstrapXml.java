@@ -1,0 +1,102 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.configuration;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.w3c.dom.Element;
+
+/** The {@code bootstrap.xml} of an Artemis instance. Only its JAAS domain has an effect here: it selects the users to import. */
+public final class BootstrapXml {
+    public static final String FILE = "bootstrap.xml";
+
+    private static final String DEFAULT_DOMAIN = "activemq";
+
+    private final Path file;
+    private final List<Element> elements;
+
+    private BootstrapXml(Path file, List<Element> elements) {
+        this.file = file;
+        this.elements = elements;
+    }
+
+    /**
+     * Reads the file; a missing file has Artemis' defaults.
+     *
+     * @throws io.quorummq.core.ConfigurationException if it is not well-formed XML
+     */
+    public static BootstrapXml beside(Path brokerXml, Path home) {
+        var file = brokerXml.resolveSibling(FILE);
+        if (!Files.exists(file)) {
+            return new BootstrapXml(file, List.of());
+        }
+        var document = BrokerXml.emptyDocument();
+        new ElementReader(file, home, document, new ArrayList<>()).read();
+        return new BootstrapXml(file, Culprit.children(document.getDocumentElement()));
+    }
+
+    /** The domain of {@code login.config} that checks passwords; empty if another security manager replaces JAAS. */
+    public Optional<String> domain() {
+        if (first("security-manager").isPresent()) {
+            return Optional.empty();
+        }
+        return Optional.of(first("jaas-security")
+                .map(security -> security.getAttribute("domain"))
+                .filter(domain -> !domain.isEmpty())
+                .orElse(DEFAULT_DOMAIN));
+    }
+
+    /** The settings that have no effect. */
+    public List<Finding> findings() {
+        return elements.stream().flatMap(element -> finding(element).stream()).toList();
+    }
+
+    private static Optional<Finding> finding(Element element) {
+        var prefix = Place.of(element) + ": <" + element.getTagName() + ">: ";
+        return switch (element.getLocalName()) {
+            case "server" -> Optional.empty();
+            case "jaas-security" ->
+                element.hasAttribute("certificate-domain")
+                        ? Optional.of(Finding.warning(prefix + "certificate-domain has no effect: a client with a"
+                                + " certificate also needs a credential, see 'quorummq credential add'"))
+                        : Optional.empty();
+            case "security-manager" ->
+                Optional.of(Finding.warning(prefix + element.getAttribute("class-name") + " is not used, and its"
+                        + " users are not imported: create them with 'quorummq credential add'"));
+            case "web" ->
+                Optional.of(Finding.ignored(prefix + "Artemis' web console and Jolokia are not started; QuorumMQ's"
+                        + " console and metrics are on the admin port"));
+            default -> Optional.of(Finding.ignored(prefix + "additional components are not started"));
+        };
+    }
+
+    /** A mistake if Artemis reads another configuration than the {@code broker.xml} beside this file, which is the one that is migrated. */
+    public Optional<Finding> otherConfiguration() {
+        var migrated = file.resolveSibling("broker.xml");
+        return first("server")
+                .filter(server -> differs(server.getAttribute("configuration"), migrated))
+                .map(server -> Finding.mistake(Place.of(server) + ": <server>: Artemis reads "
+                        + server.getAttribute("configuration") + ", but " + migrated
+                        + " is migrated: copy the active configuration there"));
+    }
+
+    /** A path that does not exist is from another machine, or begins with a placeholder of Artemis' start script. */
+    private static boolean differs(String location, Path migrated) {
+        try {
+            var path = Path.of(location.replaceFirst("^file:", "").replace("%20", " "));
+            return Files.isRegularFile(path) ? Files.mismatch(path, migrated) >= 0 : !path.endsWith("broker.xml");
+        } catch (IOException | InvalidPathException e) {
+            return true;
+        }
+    }
+
+    private Optional<Element> first(String name) {
+        return elements.stream()
+                .filter(element -> element.getLocalName().equals(name))
+                .findFirst();
+    }
+}

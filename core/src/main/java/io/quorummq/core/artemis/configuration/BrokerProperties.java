@@ -1,0 +1,258 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.configuration;
+
+import io.quorummq.core.ConfigurationException;
+import io.quorummq.core.file.PropertiesFile;
+import io.quorummq.core.file.PropertiesFile.Entry;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import javax.security.auth.login.AppConfigurationEntry;
+import org.apache.activemq.artemis.api.core.JsonUtil;
+import org.apache.activemq.artemis.core.config.JaasAppConfiguration;
+import org.apache.activemq.artemis.core.config.impl.ConfigurationImpl;
+import org.apache.activemq.artemis.core.config.impl.ConfigurationImpl.InsertionOrderedProperties;
+
+/**
+ * The {@code broker.properties} beside a {@code broker.xml}, whose entries override that file as they do in Artemis. An instance of
+ * QuorumMQ applies it only if the file {@value #OPT_IN} exists: it may have a copy that was never in force, and applying that during
+ * an upgrade could lock its clients out.
+ */
+public final class BrokerProperties {
+    public static final String FILE = "broker.properties";
+    public static final String OPT_IN = "broker.properties.enabled";
+
+    private static final String LOGIN_MODULES = "jaasconfigs";
+    private static final Pattern ROOT = Pattern.compile("\\w+");
+    private static final Pattern ACCEPTOR_PORT = Pattern.compile("acceptorConfigurations\\..*\\.params\\.port");
+    private static final Pattern PERMISSION = Pattern.compile("securityRoles\\..*\\.[a-zA-Z]+");
+    private static final Pattern PERMISSION_VALUE = Pattern.compile("(?i)\\s*(true|false|yes|no|y|n|on|off|1|0|-)\\s*");
+
+    /** The elements of {@code broker.xml} whose property has a different name. */
+    private static final Map<String, String> PROPERTY_OF_ELEMENT = Map.of(
+            "store/database-store", "storeConfiguration",
+            "ha-policy", "HAPolicyConfiguration",
+            "cluster-connections", "clusterConfigurations",
+            "broadcast-groups", "broadcastGroupConfigurations",
+            "grouping-handler", "groupingHandlerConfiguration");
+
+    /** Settings in which the nodes of a cluster may differ. */
+    private static final Set<String> NODE_SPECIFIC = Set.of(
+            "name",
+            "acceptorconfigurations",
+            "connectorconfigurations",
+            "brokerplugins",
+            "mindiskfree",
+            "maxdiskusage",
+            "diskscanperiod");
+
+    private final Path file;
+    private final List<Entry> entries;
+
+    private BrokerProperties(Path file, List<Entry> entries) {
+        this.file = file;
+        this.entries = List.copyOf(entries);
+    }
+
+    /**
+     * Reads the file if it is in force, and fills in its placeholders.
+     *
+     * @throws ConfigurationException if it is in force and cannot be read
+     */
+    public static BrokerProperties beside(Path brokerXml, Path home) {
+        var file = brokerXml.resolveSibling(FILE);
+        if (!isInForce(file)) {
+            return new BrokerProperties(file, List.of());
+        }
+        var placeholders = new Placeholders(home);
+        return new BrokerProperties(
+                file,
+                PropertiesFile.read(file).stream()
+                        .map(entry -> new Entry(
+                                file, entry.line(), placeholders.fill(entry.name()), placeholders.fill(entry.value())))
+                        .toList());
+    }
+
+    /** A directory without {@code cluster.properties} is an Artemis instance, which always applies the file. */
+    private static boolean isInForce(Path file) {
+        return Files.exists(file.resolveSibling(OPT_IN)) || !Files.exists(file.resolveSibling("cluster.properties"));
+    }
+
+    /** The entries that are passed to Artemis, in order. */
+    public List<Entry> applied() {
+        return entries.stream()
+                .filter(entry -> answer(entry).isEmpty()
+                        && fault(entry).isEmpty()
+                        // Artemis would install them as the JAAS configuration of the whole process
+                        && !LOGIN_MODULES.equals(root(entry.name())))
+                .toList();
+    }
+
+    /** A file that has only these entries. */
+    public BrokerProperties limitedTo(List<Entry> some) {
+        return new BrokerProperties(file, some);
+    }
+
+    /** The same file without this entry. */
+    public BrokerProperties without(Entry entry) {
+        return limitedTo(entries.stream().filter(other -> !other.equals(entry)).toList());
+    }
+
+    /** One line for each entry that keeps a node from starting. */
+    public List<String> faults() {
+        return entries.stream()
+                .flatMap(entry -> fault(entry).map(text -> describe(entry, text)).stream())
+                .toList();
+    }
+
+    private static Optional<String> fault(Entry entry) {
+        if (ACCEPTOR_PORT.matcher(entry.name()).matches() && !entry.value().matches("\\d{1,5}")) {
+            return Optional.of("'" + entry.value() + "' is not a port; allowed: 0 to 65535");
+        }
+        return significantAnswer(entry)
+                .filter(Answer::isRefused)
+                .map(answer -> answer.way().replace("the element", "the line"));
+    }
+
+    /**
+     * Overrides the configuration.
+     *
+     * @return the entries that have no effect, and why
+     * @throws ConfigurationException if a masked password cannot be decoded
+     */
+    public List<Finding> applyTo(ConfigurationImpl artemis) {
+        if (Files.exists(file) && !isInForce(file)) {
+            return List.of(Finding.warning(file + " is ignored, including its permissions and TLS settings. To apply"
+                    + " it, create the empty file " + file.resolveSibling(OPT_IN) + " on every node, run 'quorummq"
+                    + " check' and restart"));
+        }
+        var findings = new ArrayList<Finding>();
+        for (var entry : entries) {
+            significantAnswer(entry)
+                    .filter(answer -> !answer.isRefused())
+                    .ifPresent(answer -> findings.add(Finding.ignored(describe(entry, answer.way()))));
+            if (PERMISSION.matcher(entry.name()).matches()
+                    && !PERMISSION_VALUE.matcher(entry.value()).matches()) {
+                findings.add(Finding.mistake(
+                        describe(entry, "'" + entry.value() + "' is read as false; allowed: true or false")));
+            }
+        }
+        var applied = applied();
+        if (!applied.isEmpty()) {
+            var properties = new InsertionOrderedProperties();
+            applied.forEach(entry -> properties.put(entry.name(), entry.value()));
+            try {
+                artemis.parsePrefixedProperties(artemis, FILE, properties, null);
+            } catch (Exception e) {
+                throw new ConfigurationException("the value cannot be decoded: " + e.getMessage(), e);
+            }
+            findings.addAll(rejected(artemis, applied));
+        }
+        return findings;
+    }
+
+    /** Artemis skips an entry that it cannot apply, and mentions it only in its status, together with the value. */
+    private static List<Finding> rejected(ConfigurationImpl artemis, List<Entry> applied) {
+        var errors = JsonUtil.readJsonObject(artemis.getStatus())
+                .getJsonObject("properties")
+                .getJsonObject(FILE)
+                .getJsonArray("errors");
+        var findings = new ArrayList<Finding>();
+        for (var i = 0; errors != null && i < errors.size(); i++) {
+            var error = errors.getJsonObject(i);
+            applied.stream()
+                    .filter(entry -> error.getString("value").startsWith(entry.name() + "="))
+                    .reduce((earlier, later) -> later)
+                    .ifPresent(
+                            entry -> findings.add(Finding.mistake(describe(entry, reason(error.getString("reason"))))));
+        }
+        return findings;
+    }
+
+    private static String reason(String exception) {
+        return exception.contains("InvocationTargetException") || exception.contains("NoSuchMethodException")
+                ? "has no effect, because Artemis has no such setting; check the spelling"
+                : "has no effect: "
+                        + exception
+                                .replaceFirst("^[\\w.$]+: ", "")
+                                .lines()
+                                .findFirst()
+                                .orElse("");
+    }
+
+    /** The value that overrides an element of {@code <core>}, if there is one. */
+    public Optional<String> valueOf(String element) {
+        return entries.stream()
+                .filter(entry -> root(entry.name()).equals(rootOfElement(element)))
+                .reduce((earlier, later) -> later)
+                .map(Entry::value);
+    }
+
+    /** The login modules that {@code jaasConfigs} entries define for a domain; they replace those of {@code login.config}. */
+    public List<AppConfigurationEntry> loginModules(String domain) {
+        var values = new LinkedHashMap<String, Object>();
+        entries.stream()
+                .filter(entry ->
+                        LOGIN_MODULES.equals(root(entry.name())) || entry.name().equals("key.surround"))
+                .forEach(entry -> values.put(entry.name(), entry.value()));
+        if (values.isEmpty()) {
+            return List.of();
+        }
+        try {
+            var artemis = new ConfigurationImpl();
+            artemis.populateWithProperties(artemis, FILE, values);
+            var configured = artemis.getJaasConfigs().get(domain);
+            return configured == null ? List.of() : List.of(JaasAppConfiguration.asAppConfigurationEntry(configured));
+        } catch (ReflectiveOperationException | IllegalArgumentException e) {
+            throw new ConfigurationException(file + ": jaasConfigs." + domain + " is incomplete: " + e.getMessage(), e);
+        }
+    }
+
+    /** The entries that must be the same on all nodes of a cluster, as text. */
+    public String clusterWide() {
+        return applied().stream()
+                .filter(entry -> !NODE_SPECIFIC.contains(root(entry.name())))
+                .map(entry -> entry.name() + "=" + entry.value())
+                .collect(Collectors.joining("\n"));
+    }
+
+    /** One line about an entry, without its value. */
+    public static String describe(Entry entry, String text) {
+        return entry.place() + ": " + entry.name() + ": " + text;
+    }
+
+    private static Optional<Answer> significantAnswer(Entry entry) {
+        return answer(entry)
+                .filter(answer ->
+                        !answer.harmless().matcher(entry.value().strip()).matches());
+    }
+
+    private static Optional<Answer> answer(Entry entry) {
+        return Optional.ofNullable(Unsupported.BY_ROOT.get(root(entry.name())));
+    }
+
+    /** The first segment of a name, in lower case and without the suffix that selects a journal type. */
+    private static String root(String name) {
+        var root = ROOT.matcher(name);
+        return root.find() ? root.group().toLowerCase(Locale.ROOT).replaceFirst("_[an]io$", "") : "";
+    }
+
+    private static String rootOfElement(String element) {
+        return root(PROPERTY_OF_ELEMENT.getOrDefault(element, element.replace("-", "")));
+    }
+
+    /** The settings that are rejected or ignored here, just as their elements in {@code broker.xml} are. */
+    private static final class Unsupported {
+        static final Map<String, Answer> BY_ROOT = Answer.ALL.stream()
+                .flatMap(answer -> answer.elements().stream().map(element -> Map.entry(rootOfElement(element), answer)))
+                .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, Map.Entry::getValue));
+    }
+}

@@ -1,0 +1,47 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.configuration;
+
+/**
+ * Something in a configuration that the operator should know, but that does not keep the node from starting.
+ *
+ * @param text one line that begins with the file and, where there is one, the line number
+ */
+public record Finding(Severity severity, String text) {
+    /** How much attention a finding needs, in ascending order. */
+    public enum Severity {
+        /** A file or setting that has no effect here. */
+        IGNORED("passed over"),
+        /** Something that may be intended, and should be reviewed. */
+        WARNING("warning"),
+        /** A mistake, such as a misspelled option. It makes {@code quorummq check} fail. */
+        MISTAKE("fault");
+
+        private final String label;
+
+        Severity(String label) {
+            this.label = label;
+        }
+    }
+
+    public static Finding ignored(String text) {
+        return new Finding(Severity.IGNORED, text);
+    }
+
+    public static Finding warning(String text) {
+        return new Finding(Severity.WARNING, text);
+    }
+
+    public static Finding mistake(String text) {
+        return new Finding(Severity.MISTAKE, text);
+    }
+
+    public boolean isMistake() {
+        return severity == Severity.MISTAKE;
+    }
+
+    /** The line that commands print. */
+    @Override
+    public String toString() {
+        return severity.label + ": " + text;
+    }
+}

@@ -1,0 +1,59 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.configuration;
+
+import io.quorummq.core.ConfigurationException;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.apache.activemq.artemis.core.remoting.impl.netty.TransportConstants;
+
+/** Finds the files that a broker configuration refers to: includes, key stores, trust stores and revocation lists. */
+public final class ReferencedFiles {
+    /** The transport options that name a file. */
+    static final List<String> TLS_OPTIONS = List.of(
+            TransportConstants.KEYSTORE_PATH_PROP_NAME,
+            TransportConstants.TRUSTSTORE_PATH_PROP_NAME,
+            TransportConstants.CRL_PATH_PROP_NAME);
+
+    private static final Pattern TLS_FILE =
+            Pattern.compile("(?:" + String.join("|", TLS_OPTIONS) + ")=(?:file:)?([^;&]+)");
+
+    private ReferencedFiles() {}
+
+    /** The files that exist. The result is incomplete if the configuration cannot be read, which is reported elsewhere. */
+    public static Set<Path> of(Path brokerXml, Path home) {
+        var files = new LinkedHashSet<Path>();
+        try {
+            var xml = BrokerXml.read(brokerXml, home);
+            files.addAll(xml.included());
+            var urls = Stream.of("acceptor", "connector", "amqp-connection")
+                    .flatMap(tag -> xml.elements(tag).stream())
+                    .map(element -> element.getTextContent() + ";" + element.getAttribute("uri"));
+            var properties = BrokerProperties.beside(brokerXml, home).applied().stream()
+                    .map(entry -> entry.name() + "=" + entry.value());
+            Stream.concat(urls, properties)
+                    .flatMap(text -> TLS_FILE.matcher(text).results())
+                    .forEach(found -> find(found.group(1).strip(), home).ifPresent(files::add));
+            return files;
+        } catch (ConfigurationException unreadable) {
+            return files;
+        }
+    }
+
+    private static Optional<Path> find(String name, Path home) {
+        try {
+            return Stream.of(home.resolve("etc"), home)
+                    .map(directory -> directory.resolve(name).normalize())
+                    .filter(Files::isRegularFile)
+                    .findFirst();
+        } catch (InvalidPathException e) {
+            return Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,143 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.configuration;
+
+import io.quorummq.core.file.PropertiesFile.Entry;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.apache.activemq.artemis.api.core.TransportConfiguration;
+import org.apache.activemq.artemis.core.config.Configuration;
+import org.apache.activemq.artemis.core.config.amqpBrokerConnectivity.AMQPBrokerConnectConfiguration;
+import org.apache.activemq.artemis.core.remoting.impl.netty.TransportConstants;
+import org.apache.activemq.artemis.core.security.Role;
+
+/** Finds the TLS options and permissions of a configuration that do not work as written, each with its file and line. */
+public final class SecurityReview {
+    private static final List<String> PERMISSIONS = List.of(
+            Role.SEND_PERMISSION,
+            Role.CONSUME_PERMISSION,
+            Role.BROWSE_PERMISSION,
+            Role.CREATE_ADDRESS_PERMISSION,
+            Role.DELETE_ADDRESS_PERMISSION,
+            Role.CREATE_DURABLE_QUEUE_PERMISSION,
+            Role.DELETE_DURABLE_QUEUE_PERMISSION,
+            Role.CREATE_NONDURABLE_QUEUE_PERMISSION,
+            Role.DELETE_NONDURABLE_QUEUE_PERMISSION,
+            Role.MANAGE_PERMISSION,
+            Role.VIEW_PERMISSION,
+            Role.EDIT_PERMISSION);
+
+    private static final List<String> DEPRECATED_PERMISSIONS = List.of("createTempQueue", "deleteTempQueue");
+
+    private final BrokerXml xml;
+    private final List<Entry> properties;
+    private final List<Finding> findings = new ArrayList<>();
+
+    private SecurityReview(BrokerXml xml, BrokerProperties properties) {
+        this.xml = xml;
+        this.properties = properties.applied();
+    }
+
+    /**
+     * Opens the key stores of the acceptors, but no port.
+     *
+     * @param artemis the configuration that was read from the two files
+     */
+    public static List<Finding> of(Configuration artemis, BrokerXml xml, BrokerProperties properties) {
+        var review = new SecurityReview(xml, properties);
+        artemis.getAcceptorConfigurations().forEach(review::acceptor);
+        artemis.getConnectorConfigurations()
+                .forEach((name, connector) -> review.tlsOptions(new Transport(Kind.CONNECTOR, name), connector));
+        artemis.getAMQPConnection().forEach(review::brokerConnection);
+        review.permissions();
+        return List.copyOf(review.findings);
+    }
+
+    private void acceptor(TransportConfiguration acceptor) {
+        var transport = new Transport(Kind.ACCEPTOR, String.valueOf(acceptor.getName()));
+        tlsOptions(transport, acceptor);
+        new AcceptorProbe(acceptor)
+                .failureIncludingHandshake()
+                .ifPresent(failure -> findings.add(Finding.mistake(
+                        place(transport, TransportConstants.KEYSTORE_PATH_PROP_NAME) + ": " + failure)));
+        var options = acceptor.getCombinedParams();
+        var autoReload = TransportConstants.SSL_AUTO_RELOAD_PROP_NAME;
+        if (Boolean.parseBoolean(String.valueOf(options.get(autoReload)))) {
+            findings.add(Finding.ignored(describe(
+                    transport,
+                    autoReload,
+                    "sslAutoReload has no effect: a node loads its key stores each time it becomes the leader")));
+        }
+        for (var option : List.of("securityDomain", "saslLoginConfigScope")) {
+            if (options.containsKey(option)) {
+                findings.add(Finding.warning(describe(
+                        transport, option, option + " has no effect: every credential can log in on every acceptor")));
+            }
+        }
+    }
+
+    private void brokerConnection(AMQPBrokerConnectConfiguration connection) {
+        var transport = new Transport(Kind.BROKER_CONNECTION, String.valueOf(connection.getName()));
+        try {
+            connection.getTransportConfigurations().forEach(connector -> tlsOptions(transport, connector));
+        } catch (Exception e) {
+            // the exception would show the URI, which may contain a password
+            findings.add(Finding.mistake(describe(transport, "uri", "the uri is missing or malformed")));
+        }
+    }
+
+    private void tlsOptions(Transport transport, TransportConfiguration configuration) {
+        TlsOptions.mistakesIn(configuration)
+                .forEach((option, text) -> findings.add(Finding.mistake(describe(transport, option, text))));
+    }
+
+    private void permissions() {
+        for (var permission : xml.elements("permission")) {
+            var type = permission.getAttribute("type");
+            if (!PERMISSIONS.contains(type) && !DEPRECATED_PERMISSIONS.contains(type)) {
+                findings.add(Finding.mistake(Place.of(permission) + ": unknown permission type '" + type
+                        + "' grants nothing; allowed: " + String.join(", ", PERMISSIONS)));
+            }
+        }
+    }
+
+    private String describe(Transport transport, String option, String text) {
+        return place(transport, option) + ": " + transport.kind.element + " '" + transport.name + "': " + text;
+    }
+
+    /** The property that sets the option, else the place where the transport is defined. */
+    private String place(Transport transport, String option) {
+        return property(transport, "." + option)
+                .or(() -> xml.elements(transport.kind.element).stream()
+                        .filter(element -> element.getAttribute("name").equals(transport.name))
+                        .findFirst()
+                        .map(element -> Place.of(element).toString()))
+                .or(() -> property(transport, ""))
+                .orElse(xml.file().toString());
+    }
+
+    private Optional<String> property(Transport transport, String suffix) {
+        var prefix = transport.kind.property + "." + transport.name + ".";
+        return properties.stream()
+                .filter(entry -> entry.name().replace("\"", "").startsWith(prefix)
+                        && entry.name().endsWith(suffix))
+                .reduce((earlier, later) -> later)
+                .map(Entry::place);
+    }
+
+    private record Transport(Kind kind, String name) {}
+
+    private enum Kind {
+        ACCEPTOR("acceptor", "acceptorConfigurations"),
+        CONNECTOR("connector", "connectorConfigurations"),
+        BROKER_CONNECTION("amqp-connection", "AMQPConnections");
+
+        private final String element;
+        private final String property;
+
+        Kind(String element, String property) {
+            this.element = element;
+            this.property = property;
+        }
+    }
+}

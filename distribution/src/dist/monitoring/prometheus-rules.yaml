@@ -108,7 +108,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: '{{ $labels.instance }} could not open JMS or AMQP if it led'
-          description: 'Another program has a port; "quorummq cluster status" names it.'
+          description: 'A port is in use, or a key store cannot be loaded; "quorummq cluster status" names the cause.'
   # Only the leader reports queues. These drop "instance", so that an alert outlives a change of leader.
   - name: quorummq-queues
     rules:

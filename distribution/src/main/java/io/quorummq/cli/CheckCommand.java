@@ -4,6 +4,7 @@ package io.quorummq.cli;
 import io.quorummq.config.Home;
 import io.quorummq.config.Overrides;
 import io.quorummq.core.ConfigurationException;
+import io.quorummq.core.artemis.configuration.Finding;
 import io.quorummq.node.HomeCheck;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -48,12 +49,11 @@ public final class CheckCommand implements Callable<Integer> {
         var home = directory == null ? new HomeOption().home() : Home.at(directory);
         var refused = overridden(home);
         var check = new HomeCheck(home);
-        var faults = new LinkedHashSet<>(check.faults());
-        refused.ifPresent(faults::add);
+        var findings = new LinkedHashSet<>(check.report());
+        refused.map(Finding::mistake).ifPresent(findings::add);
         var out = spec.commandLine().getOut();
-        check.notes().forEach(note -> out.println("passed over: " + note));
-        faults.forEach(fault -> out.println("fault: " + fault));
-        var count = faults.size();
+        findings.forEach(out::println);
+        var count = findings.stream().filter(Finding::isMistake).count();
         out.println(
                 count == 0
                         ? "No faults: " + home.directory()

@@ -100,6 +100,8 @@ public final class CreateCommand implements Runnable {
         } else {
             tell(out, homes, options);
         }
+        instance.ifPresent(old -> new MigrationReport(Home.at(old.directory()), homes.get(0))
+                .print(spec.commandLine().getErr()));
         if (homes.size() % 2 == 0) {
             warnOfEven(homes.size());
         }

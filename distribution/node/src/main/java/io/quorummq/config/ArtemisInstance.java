@@ -2,6 +2,10 @@
 package io.quorummq.config;
 
 import io.quorummq.core.ConfigurationException;
+import io.quorummq.core.artemis.configuration.BrokerProperties;
+import io.quorummq.core.artemis.configuration.Finding;
+import io.quorummq.core.artemis.configuration.ReferencedFiles;
+import io.quorummq.core.file.DurableFile;
 import io.quorummq.core.file.FileFailure;
 import io.quorummq.core.file.OwnerOnly;
 import java.io.IOException;
@@ -9,27 +13,13 @@ import java.io.UncheckedIOException;
 import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 
 /** An instance directory of Apache Artemis, whose configuration new homes take over. It is only read. */
 public record ArtemisInstance(Path directory) {
-    /** What Artemis' own start reads, and names that mean something else in a home. */
-    private static final Set<String> LEFT = Set.of(
-            "broker.xml",
-            "artemis.profile",
-            "artemis-utility.profile",
-            "bootstrap.xml",
-            "jolokia-access.xml",
-            "logging.properties",
-            "log4j2.properties",
-            "log4j2-utility.properties",
-            "login.config",
-            "management.xml",
-            "credential",
-            "cluster.properties",
-            "tls");
-
     /** Refuses what is none. */
     public ArtemisInstance {
         if (!Files.isReadable(directory.resolve("etc").resolve("broker.xml"))) {
@@ -38,17 +28,50 @@ public record ArtemisInstance(Path directory) {
         }
     }
 
-    /** Gives a new home the files of {@code etc/} and the jars of {@code lib/} in place of its own. */
+    /** Gives a new home the files of {@code etc/}, those that they refer to, and the jars of {@code lib/} in place of its own. */
     public void copyTo(Home home) {
-        copyBesides(directory, home);
-        copy(directory.resolve("etc/broker.xml"), home.brokerXml());
+        var old = Home.at(directory);
+        copyBesides(old, home);
+        copy(old.brokerXml(), home.brokerXml());
+        // otherwise, deleting login.config from the new instance would activate these users
+        if (new LoginModules(old).isDormant(UserFiles.usualIn(old).users())) {
+            new DurableFile(UserFiles.usualIn(home).users()).delete();
+        }
+        if (!Files.exists(old.cluster())) {
+            new DurableFile(home.etc().resolve(BrokerProperties.OPT_IN))
+                    .write("# While this file exists, broker.properties is applied on top of broker.xml.\n");
+        }
     }
 
-    /** What an operator has put beside {@code broker.xml}, in an instance of Artemis or of ours, and into {@code lib/}. */
-    static void copyBesides(Path instance, Home home) {
-        copy(instance.resolve("etc"), home.etc());
-        if (Files.isDirectory(instance.resolve("lib"))) {
-            copy(instance.resolve("lib"), home.lib());
+    /** A warning for each file that the configuration of a new home still reads from outside that home. */
+    public static List<Finding> filesOutside(Home home) {
+        return referencedFiles(home).stream()
+                .filter(file -> !file.startsWith(home.directory()) && Files.exists(file))
+                .map(file -> Finding.warning(file + " is outside the new instance and was not copied: it must stay"
+                        + " at this path, on the machine of every node"))
+                .toList();
+    }
+
+    /** The includes, key stores and user files that the configuration names. */
+    static Set<Path> referencedFiles(Home instance) {
+        var files = new TreeSet<>(ReferencedFiles.of(instance.brokerXml(), instance.directory()));
+        files.addAll(new LoginModules(instance).named());
+        return files;
+    }
+
+    /** Copies the operator's files other than {@code broker.xml} from an instance of Artemis or QuorumMQ. */
+    static void copyBesides(Home instance, Home home) {
+        copy(instance.etc(), home.etc());
+        if (Files.isDirectory(instance.lib())) {
+            copy(instance.lib(), home.lib());
+        }
+        for (var file : referencedFiles(instance)) {
+            if (file.startsWith(instance.directory()) && Files.isRegularFile(file)) {
+                var place = home.directory().resolve(instance.directory().relativize(file));
+                if (!place.startsWith(home.etc()) && !place.startsWith(home.data()) && !Files.exists(place)) {
+                    copy(file, place);
+                }
+            }
         }
     }
 
@@ -57,13 +80,15 @@ public record ArtemisInstance(Path directory) {
         try (var all = Files.walk(from, FileVisitOption.FOLLOW_LINKS)) {
             for (var file : (Iterable<Path>) all::iterator) {
                 var name = from.relativize(file);
-                if (LEFT.contains(name.getName(0).toString())) {
+                var first = name.getName(0).toString();
+                if (first.equals("broker.xml") || UnusedFiles.NOT_COPIED.containsKey(first)) {
                     continue;
                 }
                 var place = to.resolve(name.toString());
                 if (Files.isDirectory(file)) {
                     OwnerOnly.makeDirectory(place);
                 } else {
+                    OwnerOnly.makeDirectory(Objects.requireNonNull(place.getParent()));
                     Files.deleteIfExists(place);
                     OwnerOnly.makeFile(place);
                     Files.write(place, Files.readAllBytes(file));

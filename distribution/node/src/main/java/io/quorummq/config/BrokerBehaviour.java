@@ -47,8 +47,9 @@ public record BrokerBehaviour(String hash, long journalFileBytes) {
      * Reads the file, with Artemis' own idea of the journal's file size.
      *
      * @param included the files that it includes, which count as a whole
+     * @param properties the entries of {@code broker.properties} that must be alike
      */
-    public static BrokerBehaviour of(Path brokerXml, List<Path> included, long journalFileBytes) {
+    public static BrokerBehaviour of(Path brokerXml, List<Path> included, String properties, long journalFileBytes) {
         try {
             var builder = DocumentBuilderFactory.newInstance().newDocumentBuilder();
             builder.setEntityResolver((name, place) -> new InputSource(new StringReader("")));
@@ -58,6 +59,7 @@ public record BrokerBehaviour(String hash, long journalFileBytes) {
             for (var file : included) {
                 text.append(XmlFile.read(file));
             }
+            text.append(properties);
             var digest =
                     MessageDigest.getInstance("SHA-256").digest(text.toString().getBytes(UTF_8));
             return new BrokerBehaviour(HexFormat.of().formatHex(digest, 0, HASH_BYTES), journalFileBytes);

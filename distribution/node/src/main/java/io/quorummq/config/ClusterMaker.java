@@ -74,7 +74,7 @@ public final class ClusterMaker {
                 CredentialFile.open(existing.credentials(), System::nanoTime).list());
         var home = Home.at(directory);
         homes.make(home, instance);
-        ArtemisInstance.copyBesides(existing.directory(), home);
+        ArtemisInstance.copyBesides(existing, home);
         certify(home, node.label(), node.address(), authority);
         return home;
     }

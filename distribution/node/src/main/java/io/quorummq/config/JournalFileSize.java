@@ -3,6 +3,7 @@ package io.quorummq.config;
 
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.artemis.BrokerConfiguration;
+import io.quorummq.core.artemis.configuration.BrokerProperties;
 import io.quorummq.core.file.DurableFile;
 import io.quorummq.core.file.XmlFile;
 import java.io.IOException;
@@ -39,6 +40,12 @@ public final class JournalFileSize {
             return false;
         }
         var file = home.brokerXml();
+        if (BrokerProperties.beside(file, home.directory())
+                .valueOf("journal-file-size")
+                .isPresent()) {
+            throw new ConfigurationException(file.resolveSibling(BrokerProperties.FILE) + " must have journalFileSize="
+                    + bytes + ", the size of the old journal's files");
+        }
         var text = XmlFile.read(file);
         var element = ELEMENT.matcher(text);
         if (!element.find()) {

@@ -1,42 +1,160 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.config;
 
-import io.quorummq.core.file.FileFailure;
-import io.quorummq.core.file.TextFile;
-import java.io.IOException;
+import static javax.security.auth.login.AppConfigurationEntry.LoginModuleControlFlag.REQUIRED;
+import static javax.security.auth.login.AppConfigurationEntry.LoginModuleControlFlag.REQUISITE;
+import static javax.security.auth.login.AppConfigurationEntry.LoginModuleControlFlag.SUFFICIENT;
+
+import io.quorummq.config.LoginConfig.Declaration;
+import io.quorummq.core.ConfigurationException;
+import io.quorummq.core.artemis.configuration.BootstrapXml;
+import io.quorummq.core.artemis.configuration.BrokerProperties;
+import io.quorummq.core.artemis.configuration.Finding;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.regex.Pattern;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
 
-/** Who lets users into an instance of Artemis, by its {@code login.config}. Only those of property files are taken over. */
-public final class LoginModules {
+/**
+ * Decides which user files Artemis accepted logins from: those that a {@code PropertiesLoginModule} of the active JAAS domain names.
+ * A login configuration that cannot be read yields no users.
+ */
+final class LoginModules {
     private static final String OF_FILES = "PropertiesLoginModule";
-    private static final Pattern COMMENT = Pattern.compile("/\\*(?s:.*?)\\*/|//.*");
-    private static final Pattern MODULE =
-            Pattern.compile("(\\w+)\\s+(?:required|requisite|sufficient|optional)\\b", Pattern.CASE_INSENSITIVE);
+    private static final String OPTION = "org.apache.activemq.jaas.properties.";
 
-    private LoginModules() {}
+    /** Modules that neither accept nor reject a user. */
+    private static final Set<String> NEUTRAL = Set.of("AuditLoginModule", "PrincipalConversionLoginModule");
 
-    /** A line for each whose users nobody takes over. */
-    public static List<String> passedOver(Home home) {
-        var file = home.etc().resolve("login.config");
-        if (!Files.exists(file)) {
-            return List.of();
-        }
+    private final Home home;
+    private final List<UserFiles> active = new ArrayList<>();
+    private final Set<Path> named = new LinkedHashSet<>();
+    private final List<Finding> findings = new ArrayList<>();
+    private State state = State.KNOWN;
+
+    /** Whether the login configuration tells which users are active. */
+    enum State {
+        KNOWN,
+        /** There is none, and the files with Artemis' usual names are assumed to be active. */
+        ABSENT,
+        UNREADABLE
+    }
+
+    /** Reads the files in {@code etc/} of an instance of Artemis or QuorumMQ. */
+    LoginModules(Home home) {
+        this.home = home;
         try {
-            var text = COMMENT.matcher(TextFile.read(file)).replaceAll(comment -> "\n".repeat(lines(comment.group())));
-            return MODULE.matcher(text)
-                    .results()
-                    .filter(module -> !module.group(1).equals(OF_FILES))
-                    .map(module -> file + " line " + (lines(text.substring(0, module.start())) + 1) + ": "
-                            + module.group(1) + ": whom it lets in needs a credential, see 'quorummq credential add'")
-                    .toList();
-        } catch (IOException e) {
-            return List.of(file + " cannot be read: " + FileFailure.text(e));
+            var bootstrap = BootstrapXml.beside(home.brokerXml(), home.directory());
+            findings.addAll(bootstrap.findings());
+            bootstrap.domain().ifPresent(this::readDomain);
+        } catch (ConfigurationException | InvalidPathException e) {
+            state = State.UNREADABLE;
+            active.clear();
+            findings.add(Finding.mistake(e.getMessage() + "; no users are imported until this is fixed"));
         }
     }
 
-    private static int lines(String text) {
-        return (int) text.chars().filter(letter -> letter == '\n').count();
+    State state() {
+        return state;
+    }
+
+    /** The files whose users are imported, in the order in which Artemis tried them. */
+    List<UserFiles> active() {
+        return List.copyOf(active);
+    }
+
+    /** The user and role files that the active domain names, even where their users are not imported. */
+    Set<Path> named() {
+        return Set.copyOf(named);
+    }
+
+    /** Whether Artemis certainly accepted no login from this file. */
+    boolean isDormant(Path users) {
+        return state == State.KNOWN && !named.contains(users);
+    }
+
+    /** The modules and settings that have no effect. */
+    List<Finding> findings() {
+        return List.copyOf(findings);
+    }
+
+    private void readDomain(String domain) {
+        var file = home.etc().resolve(LoginConfig.FILE);
+        var overriding = BrokerProperties.beside(home.brokerXml(), home.directory()).loginModules(domain).stream()
+                .map(entry -> new Declaration(
+                        home.etc().resolve(BrokerProperties.FILE).toString(), domain, entry))
+                .toList();
+        if (overriding.isEmpty() && !Files.exists(file)) {
+            state = State.ABSENT;
+            active.add(UserFiles.usualIn(home));
+            named.addAll(List.of(active.get(0).users(), active.get(0).roles()));
+            return;
+        }
+        var modules = new ArrayList<>(overriding);
+        for (var module : Files.exists(file) ? LoginConfig.read(home) : List.<Declaration>of()) {
+            if (overriding.isEmpty() && module.domain().equals(domain)) {
+                modules.add(module);
+            } else if (!NEUTRAL.contains(module.name())) {
+                findings.add(Finding.ignored(module.describe("its users are not imported, because this domain '"
+                        + module.domain() + "' is not the one that checks passwords")));
+            }
+        }
+        if (modules.isEmpty()) {
+            findings.add(Finding.warning(file + " has no login module in the active domain '" + domain
+                    + "', so no users are imported; bootstrap.xml names the domain"));
+        }
+        IntStream.range(0, modules.size()).forEach(index -> readModule(modules, index));
+    }
+
+    private void readModule(List<Declaration> modules, int index) {
+        var module = modules.get(index);
+        if (!module.name().equals(OF_FILES)) {
+            if (!NEUTRAL.contains(module.name())) {
+                findings.add(Finding.ignored(
+                        module.describe("its users are not imported: create them with 'quorummq credential add'")));
+            }
+            return;
+        }
+        var files = new UserFiles(file(module, "user"), file(module, "role"));
+        named.addAll(List.of(files.users(), files.roles()));
+        var other = alsoRequired(modules, index);
+        if (other.isPresent()) {
+            findings.add(Finding.warning(module.describe("the users of " + files.users() + " are not imported, because"
+                    + " they also had to pass " + other.get().name() + ". To import them anyway, remove that module")));
+            return;
+        }
+        active.add(files);
+        for (var file : List.of(files.users(), files.roles())) {
+            if (!Files.exists(file)) {
+                findings.add(
+                        Finding.warning(module.describe(file + " does not exist, so nothing is imported from it")));
+            }
+        }
+    }
+
+    /** Another module that a user of this one also had to pass. JAAS stops at a sufficient module that succeeds. */
+    private static Optional<Declaration> alsoRequired(List<Declaration> modules, int index) {
+        var end = modules.get(index).entry().getControlFlag().equals(SUFFICIENT) ? index : modules.size();
+        return IntStream.range(0, end)
+                .filter(other -> other != index)
+                .mapToObj(modules::get)
+                .filter(other ->
+                        Set.of(REQUIRED, REQUISITE).contains(other.entry().getControlFlag()))
+                .filter(other -> !NEUTRAL.contains(other.name()))
+                .findFirst();
+    }
+
+    /** As Artemis resolves it: the default name of the file is that of the option, and it is below {@code baseDir}. */
+    private Path file(Declaration module, String option) {
+        var options = module.entry().getOptions();
+        var base = home.directory().resolve(Objects.toString(options.get("baseDir"), "etc"));
+        return Path.of(base.toString(), Objects.toString(options.get(OPTION + option), option))
+                .normalize();
     }
 }

@@ -5,24 +5,40 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.quorummq.cluster.ClusterStatus.ReplicaStatus;
 import io.quorummq.core.artemis.BrokerConfiguration.Acceptor;
+import io.quorummq.core.artemis.configuration.AcceptorProbe;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Looks whether this node could open its acceptors if it led, while it does not: another program may have taken a port meanwhile. */
+/**
+ * Monitors whether this node could open its acceptors if it became the leader. Another program may have taken a port, or a key store
+ * may have been replaced by one that cannot be loaded.
+ */
 final class AcceptorWatch {
     private static final Logger LOG = LoggerFactory.getLogger(AcceptorWatch.class);
 
     private final List<Acceptor> acceptors;
+    private final List<AcceptorProbe> probes;
     private final BooleanSupplier holdsPorts;
+    private final BooleanSupplier isServing;
     private volatile List<String> blocked = List.of();
 
-    /** @param holdsPorts whether the ports are this node's own now */
-    AcceptorWatch(List<Acceptor> acceptors, BooleanSupplier holdsPorts) {
+    /**
+     * @param holdsPorts whether the ports are this node's own now
+     * @param isServing whether its acceptors are open now
+     */
+    AcceptorWatch(
+            List<Acceptor> acceptors,
+            List<AcceptorProbe> probes,
+            BooleanSupplier holdsPorts,
+            BooleanSupplier isServing) {
         this.acceptors = List.copyOf(acceptors);
+        this.probes = List.copyOf(probes);
         this.holdsPorts = holdsPorts;
+        this.isServing = isServing;
     }
 
     void bindTo(MeterRegistry registry) {
@@ -33,29 +49,44 @@ final class AcceptorWatch {
 
     /** To be called now and then. */
     void look() {
-        if (holdsPorts.getAsBoolean()) {
-            blocked = List.of();
-            return;
-        }
-        var now = acceptors.stream()
-                .flatMap(acceptor -> Acceptors.obstacle(acceptor).stream())
+        var now = Stream.concat(probes.stream().flatMap(probe -> probe.failure().stream()), takenPorts().stream())
                 .toList();
-        // it may have begun to lead while we looked
-        if (now.equals(blocked) || holdsPorts.getAsBoolean()) {
+        if (now.equals(blocked)) {
             return;
         }
         blocked = now;
-        trouble()
-                .ifPresentOrElse(
-                        words -> LOG.warn("This node {}", words),
-                        () -> LOG.info("This node can serve JMS and AMQP again if it leads"));
+        if (!now.isEmpty()) {
+            LOG.warn("This node {}", warning().or(this::trouble).orElseGet(() -> String.join("; ", now)));
+        } else if (!holdsPorts.getAsBoolean()) {
+            LOG.info("This node can serve JMS and AMQP again if it leads");
+        }
     }
 
-    /** Why this node could not serve, in words. */
+    private List<String> takenPorts() {
+        if (holdsPorts.getAsBoolean()) {
+            return List.of();
+        }
+        var taken = acceptors.stream()
+                .flatMap(acceptor -> Acceptors.obstacle(acceptor).stream())
+                .toList();
+        // it may have begun to lead while we looked
+        return holdsPorts.getAsBoolean() ? List.of() : taken;
+    }
+
+    /** Why this node could not serve if it became the leader. */
     Optional<String> trouble() {
+        return isServing.getAsBoolean() ? Optional.empty() : causes(ReplicaStatus.CANNOT_SERVE);
+    }
+
+    /** Why this node, which is serving now, could not do so after another election. */
+    Optional<String> warning() {
+        return isServing.getAsBoolean()
+                ? causes("will fail to open its acceptors after the next election")
+                : Optional.empty();
+    }
+
+    private Optional<String> causes(String consequence) {
         var now = blocked;
-        return now.isEmpty()
-                ? Optional.empty()
-                : Optional.of(ReplicaStatus.CANNOT_SERVE + ": " + String.join("; ", now));
+        return now.isEmpty() ? Optional.empty() : Optional.of(consequence + ": " + String.join("; ", now));
     }
 }

@@ -80,14 +80,14 @@ final class ClusterCredentials implements Credentials {
         var ids = added.stream().map(Credential::secretId).collect(Collectors.joining(", "));
         if (book.text().contains(TAKEN_OVER)) {
             LOG.warn(
-                    "artemis-users.properties has users that the cluster does not know, and is read once alone: use"
-                            + " 'quorummq credential add', or remove the file: {}",
+                    "The Artemis user files have users that the cluster does not know, and are imported only once: use"
+                            + " 'quorummq credential add', or remove them from the files: {}",
                     ids);
             return false;
         }
         // at once, for those who connect before it is replicated
         book.replaceBy(book.withAll(TAKEN_OVER, added));
-        LOG.info("Users taken over from artemis-users.properties: {}", ids);
+        LOG.info("Imported users from the Artemis user files: {}", ids);
         return true;
     }
 

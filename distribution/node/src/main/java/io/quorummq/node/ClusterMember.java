@@ -5,9 +5,9 @@ import io.quorummq.admin.Metrics;
 import io.quorummq.cluster.ClusterRequest;
 import io.quorummq.cluster.Machine;
 import io.quorummq.cluster.MemoryStatus;
-import io.quorummq.config.ArtemisUsers;
 import io.quorummq.config.BrokerBehaviour;
 import io.quorummq.config.Home;
+import io.quorummq.config.UserMigration;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.artemis.BrokerConfiguration;
 import io.quorummq.core.file.DurableFile;
@@ -125,14 +125,22 @@ final class ClusterMember implements AutoCloseable {
         credentials = new ClusterCredentials(files, new DurableFile(home.credentials()));
         duties = new LeaderDuties(
                 cluster.self(),
-                BrokerBehaviour.of(home.brokerXml(), configuration.included(), configuration.journalFileBytes()),
+                BrokerBehaviour.of(
+                        home.brokerXml(),
+                        configuration.included(),
+                        configuration.clusterWideProperties(),
+                        configuration.journalFileBytes()),
                 files,
                 credentials,
-                ArtemisUsers.in(home, random),
+                new UserMigration(home, random).users(),
                 level.able());
         joinCoordinator = new JoinCoordinator(shard, peers);
         nodes = new KnownNodes(home.cluster(), cluster, shard);
-        acceptors = new AcceptorWatch(configuration.acceptors(), shard::holdsPorts);
+        acceptors = new AcceptorWatch(
+                configuration.acceptors(),
+                configuration.acceptorProbes(),
+                shard::holdsPorts,
+                () -> shard.serving().isPresent());
         configurationWatch = new ConfigurationWatch(home, configuration.included());
         clockWatch = new ClockWatch(cluster.self(), shard.clock()::departureMillis);
         certificateWatch = new CertificateWatch(cluster.self(), port.tls(), wall);
@@ -302,6 +310,7 @@ final class ClusterMember implements AutoCloseable {
     private List<String> warnings() {
         return Stream.of(
                         alarm.warning().map(warning -> cluster.self() + ": " + warning),
+                        acceptors.warning().map(warning -> cluster.self() + ": " + warning),
                         duties.difference(),
                         clockWatch.trouble(),
                         certificateWatch.trouble())

@@ -2,6 +2,7 @@
 package io.quorummq.node;
 
 import io.quorummq.config.Home;
+import io.quorummq.core.artemis.configuration.BrokerProperties;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,8 +29,13 @@ final class ConfigurationWatch {
     /** @param included files that are part of {@code broker.xml} */
     ConfigurationWatch(Home home, List<Path> included) {
         this.home = home;
-        this.files =
-                Stream.concat(Stream.of(home.brokerXml()), included.stream()).toList();
+        this.files = Stream.concat(
+                        Stream.of(
+                                home.brokerXml(),
+                                home.etc().resolve(BrokerProperties.FILE),
+                                home.etc().resolve(BrokerProperties.OPT_IN)),
+                        included.stream())
+                .toList();
         this.read = content();
         this.told = read;
         this.seen = read;

@@ -3,12 +3,13 @@ package io.quorummq.node;
 
 import io.quorummq.admin.AdminPlugin;
 import io.quorummq.admin.AdminSettings;
-import io.quorummq.config.ArtemisUsers;
 import io.quorummq.config.Home;
-import io.quorummq.config.LoginModules;
+import io.quorummq.config.UnusedFiles;
+import io.quorummq.config.UserMigration;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.artemis.BrokerConfiguration;
 import io.quorummq.core.artemis.ConfigurationCheck;
+import io.quorummq.core.artemis.configuration.Finding;
 import io.quorummq.core.credential.CredentialException;
 import io.quorummq.core.credential.CredentialFile;
 import io.quorummq.core.memory.MemoryBudget;
@@ -24,20 +25,24 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.security.SecureRandom;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Reads all that a home configures, as a start does, and finds every fault in it; opens no port and writes nothing. */
 public final class HomeCheck {
     private final Home home;
     private final List<String> faults = new ArrayList<>();
-    private final List<String> notes = new ArrayList<>();
+    private @Nullable ConfigurationCheck broker;
+    private @Nullable UserMigration users;
 
     /** Reads the files as they are now. */
     public HomeCheck(Home home) {
         this.home = home;
         reading(this::readBroker);
-        reading(() -> ArtemisUsers.in(home, new SecureRandom()));
-        notes.addAll(LoginModules.passedOver(home));
+        reading(() -> users = new UserMigration(home, new SecureRandom()));
         if (isHome()) {
             reading(() -> ClusterConfiguration.read(home.cluster()));
             reading(this::readTls);
@@ -57,15 +62,40 @@ public final class HomeCheck {
         return List.copyOf(faults);
     }
 
-    /** What is passed over, and what is done here instead. */
-    public List<String> notes() {
-        return List.copyOf(notes);
+    /** Everything that the operator should know, with the most serious last; includes the {@link #faults()}. */
+    public List<Finding> report() {
+        var report = new ArrayList<Finding>();
+        Optional<BrokerConfiguration> configuration = Optional.empty();
+        if (broker != null) {
+            broker.notes().forEach(note -> report.add(Finding.ignored(note)));
+            configuration = broker.remainder();
+            configuration.ifPresent(usable -> report.addAll(usable.findings()));
+        }
+        if (users != null) {
+            report.addAll(users.findings(
+                    configuration.map(BrokerConfiguration::hasPermissions).orElse(true)));
+        }
+        if (!isHome() && Files.exists(home.brokerXml())) {
+            report.addAll(UnusedFiles.in(home));
+        }
+        faults.forEach(fault -> report.add(Finding.mistake(fault)));
+        report.sort(Comparator.comparing(Finding::severity));
+        return report;
+    }
+
+    /** The findings that a starting node logs as warnings. */
+    static List<Finding> findingsAtStart(Home home, BrokerConfiguration configuration, SecureRandom random) {
+        var ofUsers = new UserMigration(home, random).findings(configuration.hasPermissions());
+        return Stream.concat(
+                        configuration.findings().stream(),
+                        ofUsers.stream().filter(finding -> finding.severity() != Finding.Severity.IGNORED))
+                .toList();
     }
 
     private void readBroker() {
         var check = new ConfigurationCheck(home.brokerXml(), home.directory(), HomeCheck::requireUsable);
         faults.addAll(check.faults());
-        notes.addAll(check.notes());
+        broker = check;
     }
 
     /** Refuses what a part of the node cannot use. */

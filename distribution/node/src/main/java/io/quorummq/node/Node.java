@@ -92,6 +92,7 @@ public final class Node implements AutoCloseable {
             var alarm = memoryAlarm(configuration, budget, isEmbedded);
             memoryWatch = new MemoryWatch(alarm, System::nanoTime);
             member = new ClusterMember(home, configuration, budget, alarm, wall, random);
+            HomeCheck.findingsAtStart(home, configuration, random).forEach(finding -> LOG.warn("{}", finding.text()));
             shard = member.shard();
             metrics = new Metrics(shard::broker);
             member.bindTo(metrics);

@@ -117,7 +117,7 @@ final class ArtemisUsersTest {
     }
 
     private List<Credential> read() {
-        return ArtemisUsers.in(home, new SecureRandom()).credentials();
+        return new UserMigration(home, new SecureRandom()).users().credentials();
     }
 
     private void write(String which, String text, Charset encoding) throws IOException {

@@ -46,6 +46,6 @@ final class BrokerBehaviourTest {
     }
 
     private BrokerBehaviour behaviour(String text) throws IOException {
-        return BrokerBehaviour.of(Files.writeString(directory.resolve("broker.xml"), text), List.of(), 10L << 20);
+        return BrokerBehaviour.of(Files.writeString(directory.resolve("broker.xml"), text), List.of(), "", 10L << 20);
     }
 }

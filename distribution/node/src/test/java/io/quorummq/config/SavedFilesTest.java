@@ -47,7 +47,7 @@ final class SavedFilesTest {
     void filesOfOtherEditorsWorkAsTheCleanOnes(String encoding, String first, String lineEnd) throws IOException {
         var cluster = ClusterConfiguration.read(home.cluster());
         var acceptors = acceptors();
-        var behaviour = BrokerBehaviour.of(home.brokerXml(), List.of(), 1);
+        var behaviour = BrokerBehaviour.of(home.brokerXml(), List.of(), "", 1);
 
         for (var file : List.of(home.brokerXml(), home.cluster(), home.credentials())) {
             var text = first + Files.readString(file, UTF_8).replace("\n", lineEnd);
@@ -56,7 +56,7 @@ final class SavedFilesTest {
 
         assertThat(ClusterConfiguration.read(home.cluster())).isEqualTo(cluster);
         assertThat(acceptors()).isEqualTo(acceptors);
-        assertThat(BrokerBehaviour.of(home.brokerXml(), List.of(), 1)).isEqualTo(behaviour);
+        assertThat(BrokerBehaviour.of(home.brokerXml(), List.of(), "", 1)).isEqualTo(behaviour);
         assertThat(CredentialFile.open(home.credentials(), System::nanoTime).list())
                 .containsExactly(new Credential("AKIDmine", "key").withRoles(List.of("quorummq-admin")));
         assertThat(new Overrides(Ports.movedBy(1), Map.of(), Map.of()).systemProperties(home))
@@ -75,8 +75,8 @@ final class SavedFilesTest {
                 .createJoining(
                         home, NodeOption.of("add", "n2=127.0.0.1:7499", Port.RAFT.usual()), directory.resolve("n2"), 0);
 
-        assertThat(BrokerBehaviour.of(added.brokerXml(), List.of(), 1))
-                .isEqualTo(BrokerBehaviour.of(home.brokerXml(), List.of(), 1));
+        assertThat(BrokerBehaviour.of(added.brokerXml(), List.of(), "", 1))
+                .isEqualTo(BrokerBehaviour.of(home.brokerXml(), List.of(), "", 1));
     }
 
     @Test

@@ -22,7 +22,10 @@ final class AcceptorWatchTest {
         AcceptorWatch watch;
         try (var other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             watch = new AcceptorWatch(
-                    List.of(new Acceptor("amqp", "127.0.0.1", other.getLocalPort(), false, true)), leads::get);
+                    List.of(new Acceptor("amqp", "127.0.0.1", other.getLocalPort(), false, true)),
+                    List.of(),
+                    leads::get,
+                    () -> false);
             watch.bindTo(registry);
             watch.look();
 

@@ -1,0 +1,120 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.config;
+
+import io.quorummq.core.ConfigurationException;
+import io.quorummq.core.artemis.configuration.Finding;
+import io.quorummq.core.credential.Credential;
+import io.quorummq.core.credential.CredentialException;
+import io.quorummq.core.credential.HashedKey;
+import io.quorummq.core.file.PropertiesFile;
+import io.quorummq.core.file.PropertiesFile.Entry;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+
+/** The two files of an Artemis {@code PropertiesLoginModule}, with lines {@code user = password} and {@code role = user,user}. */
+record UserFiles(Path users, Path roles) {
+    private static final String USUAL_USERS = "artemis-users.properties";
+    private static final String USUAL_ROLES = "artemis-roles.properties";
+
+    /** The passwords that every protocol and the signature of a CMQ request can carry. */
+    private static final Pattern CLEAR = Pattern.compile("[\\x21-\\x7e]{1,256}");
+
+    /** The files that {@code artemis create} writes. */
+    static UserFiles usualIn(Home home) {
+        return new UserFiles(home.etc().resolve(USUAL_USERS), home.etc().resolve(USUAL_ROLES));
+    }
+
+    /** The users that a line of the role file lists. */
+    static List<String> members(Entry role) {
+        return Arrays.stream(role.value().split(",", -1))
+                .map(String::strip)
+                .filter(member -> !member.isEmpty())
+                .toList();
+    }
+
+    /** The lines of the role file that count: of several lines for one role, the last. */
+    List<Entry> roleLines(Consumer<Finding> findings) {
+        var lines = new LinkedHashMap<String, Entry>();
+        forEachLine(roles, findings, line -> {
+            // rejects a name that no role may have
+            var unused = new Credential("any", "key").withRoles(List.of(line.name()));
+            var earlier = lines.put(line.name(), line);
+            if (earlier != null) {
+                findings.accept(Finding.warning(earlier.place() + ": has no effect, because line " + line.line()
+                        + " defines role " + line.name() + " again"));
+            }
+        });
+        return List.copyOf(lines.values());
+    }
+
+    /**
+     * The users by name, with the roles that these lines give them.
+     *
+     * @param random salts passwords that can only be stored as a hash
+     */
+    Map<String, Credential> credentials(List<Entry> roleLines, SecureRandom random, Consumer<Finding> findings) {
+        var rolesOfUser = new HashMap<String, Set<String>>();
+        for (var role : roleLines) {
+            members(role)
+                    .forEach(user -> rolesOfUser
+                            .computeIfAbsent(user, any -> new TreeSet<>())
+                            .add(role.name()));
+        }
+        var credentials = new LinkedHashMap<String, Credential>();
+        forEachLine(users, findings, line -> {
+            // an earlier password must not stay valid if this line is skipped
+            credentials.remove(line.name());
+            credentials.put(
+                    line.name(),
+                    new Credential(line.name(), key(line.value(), random))
+                            .withRoles(rolesOfUser.getOrDefault(line.name(), Set.of())));
+        });
+        return credentials;
+    }
+
+    private static String key(String password, SecureRandom random) {
+        if (password.isEmpty()) {
+            throw new CredentialException(
+                    "a user is a name, = and a password, or a hash as 'artemis user add' writes it");
+        }
+        if (password.startsWith("ENC(") && !HashedKey.isHashed(password)) {
+            throw new CredentialException(
+                    "a hash is ENC(iterations:salt:hash), with salt and hash in hexadecimal digits,"
+                            + " as 'artemis user add' writes it");
+        }
+        return CLEAR.matcher(password).matches() ? password : HashedKey.make(password, random);
+    }
+
+    private static void forEachLine(Path file, Consumer<Finding> findings, Consumer<Entry> action) {
+        List<Entry> lines = List.of();
+        try {
+            lines = PropertiesFile.read(file);
+        } catch (ConfigurationException e) {
+            reject(file, e, findings);
+        }
+        for (var line : lines) {
+            try {
+                action.accept(line);
+            } catch (CredentialException e) {
+                reject(file, new ConfigurationException(line.place() + ": " + e.getMessage(), e), findings);
+            }
+        }
+    }
+
+    /** A fault in a file of the usual name stops the start. In another file it must not: earlier versions start without reading it. */
+    private static void reject(Path file, ConfigurationException fault, Consumer<Finding> findings) {
+        if (file.endsWith(USUAL_USERS) || file.endsWith(USUAL_ROLES)) {
+            throw fault;
+        }
+        findings.accept(Finding.mistake(fault.getMessage() + "; it is not imported"));
+    }
+}

@@ -1,0 +1,162 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.config;
+
+import io.quorummq.core.ConfigurationException;
+import io.quorummq.core.artemis.configuration.Finding;
+import io.quorummq.core.credential.Credential;
+import io.quorummq.core.credential.CredentialBook;
+import io.quorummq.core.credential.CredentialException;
+import io.quorummq.core.credential.HashedKey;
+import io.quorummq.core.file.DurableFile;
+import io.quorummq.core.file.PropertiesFile;
+import io.quorummq.core.file.PropertiesFile.Entry;
+import java.nio.file.Files;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Reads the users that Artemis accepted from the files in {@code etc/}, and reports where the logins here differ from that. */
+public final class UserMigration {
+    private static final int NAMES_MAX = 20;
+
+    private final Home home;
+    private final LoginModules modules;
+    private final Map<String, Credential> users = new LinkedHashMap<>();
+    private final Set<Entry> roleLines = new LinkedHashSet<>();
+    private final Set<Finding> ofFiles = new LinkedHashSet<>();
+
+    /**
+     * Reads the files as they are now; without them there are no users.
+     *
+     * @param random salts passwords that can only be stored as a hash
+     * @throws ConfigurationException if a line of an active {@code artemis-users.properties} or {@code artemis-roles.properties}
+     *     cannot be used
+     */
+    public UserMigration(Home home, SecureRandom random) {
+        this.home = home;
+        this.modules = new LoginModules(home);
+        for (var files : modules.active()) {
+            var lines = files.roleLines(ofFiles::add);
+            roleLines.addAll(lines);
+            files.credentials(lines, random, ofFiles::add).forEach((name, user) -> {
+                if (users.putIfAbsent(name, user) != null) {
+                    ofFiles.add(Finding.warning(files.users() + ": user " + name
+                            + " is not imported from this file, because an earlier login module also defines it"));
+                }
+            });
+        }
+    }
+
+    public ArtemisUsers users() {
+        return new ArtemisUsers(List.copyOf(users.values()));
+    }
+
+    /**
+     * The differences between the logins here and those that Artemis accepted.
+     *
+     * @param hasPermissions whether the broker configuration has security settings
+     */
+    public List<Finding> findings(boolean hasPermissions) {
+        var findings = new ArrayList<>(modules.findings());
+        findings.addAll(ofFiles);
+        roleLines.forEach(line -> findings.addAll(reviewMembers(line)));
+        var usual = UserFiles.usualIn(home);
+        if (modules.isDormant(usual.users()) && Files.exists(usual.users())) {
+            findings.add(Finding.ignored(
+                    usual.users() + ": its users are not imported, because no active login module names this file"));
+        }
+        if (modules.state() == LoginModules.State.ABSENT && !users.isEmpty()) {
+            findings.add(Finding.warning(usual.users() + ": there is no login.config to verify that Artemis accepted"
+                    + " these users: " + names(users.keySet()) + ". Copy login.config and bootstrap.xml of the Artemis"
+                    + " instance to " + home.etc() + " and run 'quorummq check'"));
+        }
+        if (modules.state() != LoginModules.State.UNREADABLE) {
+            findings.addAll(importedWrongly(usual));
+        }
+        if (!hasPermissions && !users.isEmpty()) {
+            findings.add(Finding.warning(home.brokerXml() + ": there are no security settings, so roles have no effect"
+                    + " and the imported users may do everything: " + names(users.keySet())));
+        }
+        return findings;
+    }
+
+    private List<Finding> reviewMembers(Entry role) {
+        var findings = new ArrayList<Finding>();
+        var members = UserFiles.members(role);
+        var unknown = members.stream().filter(name -> !users.containsKey(name)).toList();
+        if (!unknown.isEmpty()) {
+            findings.add(Finding.warning(
+                    role.place() + ": role " + role.name() + " lists members that are not users: " + names(unknown)));
+        }
+        var verbatim = List.of(role.value().split(",", -1));
+        var padded = members.stream()
+                .filter(name -> users.containsKey(name) && !verbatim.contains(name))
+                .toList();
+        if (!padded.isEmpty()) {
+            findings.add(Finding.warning(role.place() + ": role " + role.name() + " is granted to members that Artemis"
+                    + " did not recognize, because of a space beside the name: " + names(padded)));
+        }
+        return findings;
+    }
+
+    /** Earlier versions imported the usual files whether they were active or not. */
+    private List<Finding> importedWrongly(UserFiles usual) {
+        var findings = new ArrayList<Finding>();
+        try {
+            var lines = PropertiesFile.read(usual.users());
+            var text = lines.isEmpty()
+                    ? ""
+                    : new DurableFile(home.credentials()).read().orElse("");
+            var credentials = new CredentialBook(home.credentials().toString(), text);
+            var roles = PropertiesFile.read(usual.roles());
+            for (var line : lines) {
+                credentials
+                        .find(line.name())
+                        .filter(credential -> accepts(credential, line.value()))
+                        .ifPresent(
+                                credential -> compare(credential, line, roles).forEach(findings::add));
+            }
+            return findings;
+        } catch (ConfigurationException | CredentialException reportedWhereTheFileIsInUse) {
+            return findings;
+        }
+    }
+
+    private Stream<Finding> compare(Credential credential, Entry line, List<Entry> usualRoles) {
+        var name = line.name();
+        var active = users.get(name);
+        if (active == null || !accepts(active, line.value())) {
+            return Stream.of(Finding.mistake(line.place() + ": user " + name + " was imported and can log in, although"
+                    + " Artemis did not accept this login. Run 'quorummq credential remove " + name + "'"));
+        }
+        return usualRoles.stream()
+                .filter(role -> UserFiles.members(role).contains(name))
+                .filter(role -> hasRole(credential, role.name()) && !hasRole(active, role.name()))
+                .map(role -> Finding.mistake(role.place() + ": user " + name + " was imported with role " + role.name()
+                        + ", which Artemis did not grant. Change it with 'quorummq credential set " + name
+                        + " --role ROLE'"));
+    }
+
+    private static boolean hasRole(Credential credential, String role) {
+        return Objects.requireNonNullElse(credential.roles(), Set.<String>of()).contains(role);
+    }
+
+    private static boolean accepts(Credential credential, String password) {
+        return credential.keys().stream()
+                .anyMatch(key -> key.equals(password)
+                        || HashedKey.of(key).filter(hash -> hash.isOf(password)).isPresent());
+    }
+
+    private static String names(Collection<String> names) {
+        return names.stream().limit(NAMES_MAX).collect(Collectors.joining(", "))
+                + (names.size() > NAMES_MAX ? " and " + (names.size() - NAMES_MAX) + " more" : "");
+    }
+}

@@ -157,6 +157,11 @@
         <version>${artemis.version}</version>
       </dependency>
       <dependency>
+        <groupId>org.eclipse.paho</groupId>
+        <artifactId>org.eclipse.paho.client.mqttv3</artifactId>
+        <version>1.2.5</version>
+      </dependency>
+      <dependency>
         <groupId>org.apache.artemis</groupId>
         <artifactId>artemis-mqtt-protocol</artifactId>
         <version>${artemis.version}</version>

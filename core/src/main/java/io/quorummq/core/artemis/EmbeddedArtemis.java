@@ -23,6 +23,7 @@ import io.quorummq.core.artemis.limit.LimitEngine;
 import io.quorummq.core.artemis.limit.OpenWireErrors;
 import io.quorummq.core.artemis.management.ManagementEngine;
 import io.quorummq.core.artemis.message.BodySize;
+import io.quorummq.core.artemis.mqtt.MqttEngine;
 import io.quorummq.core.artemis.part.EnginePart;
 import io.quorummq.core.artemis.push.PushQueues;
 import io.quorummq.core.artemis.queue.DelayTargets;
@@ -136,6 +137,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
                 new HalfEngine(server, context, sendLimits, server.answers()),
                 new ManagementEngine(
                         server, context, new CallerPermissions(server, security), sendLimits, System::nanoTime),
+                new MqttEngine(server, context, security, credentials, incomingFlow.frameBytesMax()),
                 new ClientStateLimits(server, context.budget()),
                 new AgeScan(server, queues, settings.ageScan()));
     }

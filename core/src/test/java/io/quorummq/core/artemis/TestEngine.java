@@ -33,9 +33,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -63,6 +65,8 @@ public final class TestEngine implements AutoCloseable {
     private final EngineSettings engineSettings;
     private final MemoryAlarm alarm;
     private final InstantSource clock;
+    private final Map<String, Credential> credentials =
+            new ConcurrentHashMap<>(Map.of(CREDENTIAL.secretId(), CREDENTIAL));
     private UnaryOperator<String> edit;
     private volatile int featureLevel = Integer.MAX_VALUE;
     private Storage storage;
@@ -114,7 +118,11 @@ public final class TestEngine implements AutoCloseable {
 
     /** With a {@code broker.xml} that an operator has written on. */
     static TestEngine edited(Path home, UnaryOperator<String> edit) {
-        return new TestEngine(home, "", EngineSettings.DEFAULT, InstantSource.system(), edit);
+        return edited(home, InstantSource.system(), edit);
+    }
+
+    static TestEngine edited(Path home, InstantSource clock, UnaryOperator<String> edit) {
+        return new TestEngine(home, "", EngineSettings.DEFAULT, clock, edit);
     }
 
     /** With these properties of {@code QueuePlugin}, as {@code key=value}, and with STOMP and MQTT. */
@@ -155,8 +163,7 @@ public final class TestEngine implements AutoCloseable {
                     engineSettings,
                     alarm,
                     storage,
-                    id -> Optional.of(CREDENTIAL)
-                            .filter(known -> known.secretId().equals(id)),
+                    id -> Optional.ofNullable(credentials.get(id)),
                     clock,
                     new SecureRandom(),
                     needed -> needed <= featureLevel);
@@ -196,6 +203,11 @@ public final class TestEngine implements AutoCloseable {
     /** Sets the feature level of the cluster. It takes effect at once and survives a restart. */
     public void featureLevel(int level) {
         featureLevel = level;
+    }
+
+    /** The credentials by their ids, which a test may change at any time. */
+    Map<String, Credential> credentials() {
+        return credentials;
     }
 
     Broker broker() {

@@ -28,7 +28,7 @@ abstract class FramedInput implements ProtocolInput {
     }
 
     @Override
-    public final void received(int bytes) {
+    public void received(int bytes) {
         bytesSinceLastFrame += bytes;
     }
 

@@ -39,6 +39,11 @@ public final class IncomingFlow implements ActiveMQServerConnectionPlugin, Inter
         this.nanoTicker = nanoTicker;
     }
 
+    /** The size of the largest frame that is read. */
+    public long frameBytesMax() {
+        return memory.frameBytesMax();
+    }
+
     /** Runs on the event loop of the connection, once its protocol is known. */
     @Override
     public void afterCreateConnection(RemotingConnection connection) {
@@ -62,7 +67,7 @@ public final class IncomingFlow implements ActiveMQServerConnectionPlugin, Inter
         }
         return switch (connection.getProtocolName()) {
             case OpenWire.PROTOCOL -> new OpenWireInput(connection, pipeline);
-            case "MQTT" -> new MqttInput(pipeline);
+            case "MQTT" -> new MqttInput(connection, pipeline);
             case "STOMP" -> new StompInput(connection);
             default -> null;
         };

@@ -2,23 +2,40 @@
 package io.quorummq.core.artemis.flow;
 
 import io.netty.channel.ChannelPipeline;
+import io.quorummq.core.artemis.part.PrivateField;
+import java.lang.invoke.VarHandle;
 import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.core.protocol.mqtt.MQTTProtocolHandler;
 import org.apache.activemq.artemis.core.server.ServerSession;
-import org.jspecify.annotations.Nullable;
+import org.apache.activemq.artemis.spi.core.protocol.AbstractRemotingConnection;
+import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
+import org.apache.activemq.artemis.utils.actors.Actor;
 
 /** The input of an MQTT connection. Artemis queues its packets in one actor. */
 final class MqttInput extends FramedInput {
-    private static final String HANDLER = "MQTTProtocolHandler";
+    private static final VarHandle ACTOR = PrivateField.of(MQTTProtocolHandler.class, "mqttMessageActor", Actor.class);
+    private static final VarHandle DATA_RECEIVED =
+            PrivateField.of(AbstractRemotingConnection.class, "dataReceived", boolean.class);
 
-    private @Nullable Object actor;
+    private final RemotingConnection connection;
+    private final Object actor;
 
-    MqttInput(ChannelPipeline pipeline) {
+    MqttInput(RemotingConnection connection, ChannelPipeline pipeline) {
         super(pipeline);
-        for (var handler : pipeline) {
-            if (handler.getValue().getClass().getSimpleName().equals(HANDLER)) {
-                actor = OptionalField.read(handler.getValue(), "mqttMessageActor");
-            }
-        }
+        this.connection = connection;
+        this.actor = ACTOR.get(pipeline.get(MQTTProtocolHandler.class));
+    }
+
+    /** A client cannot send PINGREQ in the middle of a large packet, and Artemis counts only complete packets. */
+    @Override
+    public void received(int bytes) {
+        super.received(bytes);
+        keepAlive();
+    }
+
+    @Override
+    public void keepAlive() {
+        DATA_RECEIVED.setVolatile(connection, true);
     }
 
     @Override

@@ -4,6 +4,8 @@ package io.quorummq.core.artemis.limit;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
+import io.netty.handler.codec.mqtt.MqttVersion;
+import io.netty.util.AttributeKey;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 
@@ -16,6 +18,9 @@ final class ErrorFrames {
     private static final int QUOTA_EXCEEDED = 0x97;
     private static final int SERVER_UNAVAILABLE = 0x03;
     private static final int REASON_STRING = 0x1F;
+
+    /** Netty's decoder sets it when it reads CONNECT. */
+    private static final AttributeKey<MqttVersion> MQTT_VERSION = AttributeKey.valueOf("NETTY_CODEC_MQTT_VERSION");
 
     private ErrorFrames() {}
 
@@ -69,22 +74,7 @@ final class ErrorFrames {
         out.write(rest);
     }
 
-    /** This module does not depend on Artemis' MQTT classes. */
     private static boolean isMqtt5(Channel channel) {
-        for (var entry : channel.pipeline()) {
-            var handler = entry.getValue();
-            if (handler.getClass().getSimpleName().equals("MQTTProtocolHandler")) {
-                try {
-                    var field = handler.getClass().getDeclaredField("session");
-                    field.setAccessible(true);
-                    var session = field.get(handler);
-                    return session.getClass().getMethod("getVersion").invoke(session) instanceof Enum<?> version
-                            && version.name().equals("MQTT_5");
-                } catch (ReflectiveOperationException e) {
-                    throw new IllegalStateException("Failed to read the MQTT version of a connection", e);
-                }
-            }
-        }
-        return false;
+        return channel.attr(MQTT_VERSION).get() == MqttVersion.MQTT_5;
     }
 }

@@ -389,6 +389,10 @@ public final class GateQueue extends QueueImpl implements Traced, DeadLetterSour
         return closed;
     }
 
+    /** Does nothing. Only Artemis' MQTT protocol calls it, on any queue for which it fails to create a consumer. */
+    @Override
+    public void deleteQueue() {}
+
     @Override
     public void deleteQueue(boolean removeConsumers) throws Exception {
         closed = true;

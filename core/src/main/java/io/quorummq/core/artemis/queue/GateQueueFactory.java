@@ -76,18 +76,23 @@ public final class GateQueueFactory extends QueueFactoryImpl {
 
     /** As Artemis creates it, but with limited read-ahead. */
     private Queue lastValueQueue(QueueConfiguration config, Filter filter, @Nullable PageSubscription pages) {
-        var queue = new LastValueQueue(
-                hasLastValueKey(config) ? config : config.setLastValueKey(Message.HDR_LAST_VALUE_NAME),
-                filter,
-                pages == null ? null : pages.getPagingStore(),
-                limited(pages),
-                scheduledExecutor,
-                postOffice,
-                storageManager,
-                addressSettingsRepository,
-                executorFactory.getExecutor(),
-                server,
-                this);
+        var queue =
+                new LastValueQueue(
+                        hasLastValueKey(config) ? config : config.setLastValueKey(Message.HDR_LAST_VALUE_NAME),
+                        filter,
+                        pages == null ? null : pages.getPagingStore(),
+                        limited(pages),
+                        scheduledExecutor,
+                        postOffice,
+                        storageManager,
+                        addressSettingsRepository,
+                        executorFactory.getExecutor(),
+                        server,
+                        this) {
+                    /** See {@link GateQueue#deleteQueue()}. */
+                    @Override
+                    public void deleteQueue() {}
+                };
         server.getCriticalAnalyzer().add(queue);
         return queue;
     }

@@ -72,7 +72,7 @@ public final class CredentialSecurityManager implements ActiveMQSecurityManager5
         if (!credential.tenant().isDefault()
                 && connection != null
                 && connection.getProtocolName().startsWith("MQTT")) {
-            // Artemis keeps MQTT's sessions by client id, and hands one to whoever comes with that id
+            // MQTT client ids, and the queues named after them, share one namespace
             return refused(user, connection, "MQTT is for the default tenant alone");
         }
         var subject = connection == null ? null : connection.getSubject();

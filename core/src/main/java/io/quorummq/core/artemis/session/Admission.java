@@ -7,6 +7,7 @@ import io.quorummq.core.artemis.half.HalfEngine;
 import io.quorummq.core.artemis.half.JmsHalves;
 import io.quorummq.core.artemis.limit.LimitEngine;
 import io.quorummq.core.artemis.message.MessageMapper;
+import io.quorummq.core.artemis.mqtt.MqttEngine;
 import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
@@ -49,6 +50,10 @@ public final class Admission {
 
     public LimitEngine limits() {
         return context.part(LimitEngine.class);
+    }
+
+    MqttEngine mqtt() {
+        return context.part(MqttEngine.class);
     }
 
     JmsHalves halves() {

@@ -27,6 +27,7 @@ import org.apache.activemq.artemis.api.core.client.ClientSession;
 import org.apache.activemq.artemis.core.exception.ActiveMQXAException;
 import org.apache.activemq.artemis.core.persistence.OperationContext;
 import org.apache.activemq.artemis.core.postoffice.RoutingStatus;
+import org.apache.activemq.artemis.core.protocol.mqtt.MQTTConnection;
 import org.apache.activemq.artemis.core.server.ActiveMQMessageBundle;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.AddressQueryResult;
@@ -237,7 +238,10 @@ public final class TenantSession extends ServerSessionImpl {
 
     @Override
     public void deleteQueue(SimpleString name, boolean enforceSecurity) throws Exception {
-        super.deleteQueue(existing(name), enforceSecurity);
+        // Artemis deletes a shared MQTT subscription with its last consumer, though other subscribers may be offline
+        if (!(remotingConnection instanceof MQTTConnection) || !admission.mqtt().isSharedSubscription(name)) {
+            super.deleteQueue(existing(name), enforceSecurity);
+        }
     }
 
     @Override

@@ -13,28 +13,26 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Installs the limits of this package, and divides their share of the memory budget among them. */
+/** Installs the limits of this package, and divides their share of the memory budget among them. An eighth is left for MQTT sessions. */
 public final class ClientStateLimits implements EnginePart {
     private static final Logger LOG = LoggerFactory.getLogger(ClientStateLimits.class);
 
     private final ActiveMQServer server;
     private final long quarterBytes;
     private final UnusedPagingStores pagingStores;
-    private final IdleMqttSessions mqttSessions;
     private @Nullable ScheduledFuture<?> cleanup;
 
     public ClientStateLimits(ActiveMQServer server, MemoryBudget budget) {
         this.server = server;
         this.quarterBytes = budget.bytes(Share.CLIENT_STATE) / 4;
         this.pagingStores = new UnusedPagingStores(server, quarterBytes / 2);
-        this.mqttSessions = new IdleMqttSessions(server, quarterBytes / 2);
         MatchCache.install(server.getAddressSettingsRepository(), quarterBytes);
         MatchCache.install(server.getSecurityRepository(), quarterBytes);
     }
 
     @Override
     public List<ActiveMQServerBasePlugin> plugins() {
-        return List.of(new MessageGroupLimit(quarterBytes), new SessionMetadataLimit(), mqttSessions);
+        return List.of(new MessageGroupLimit(quarterBytes), new SessionMetadataLimit());
     }
 
     @Override

@@ -1,0 +1,102 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.mqtt;
+
+import java.time.Duration;
+import java.util.Objects;
+import org.apache.activemq.artemis.core.persistence.OperationContext;
+import org.apache.activemq.artemis.core.persistence.impl.journal.OperationContextImpl;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The session of one client id, and the lock for it. All its writes use one operation context, whichever connection causes them,
+ * so a response on a new connection also waits for the writes of the previous one.
+ */
+final class ClientSession {
+    private final String clientId;
+    private final OperationContext context;
+    private final IncomingPackets incoming;
+    private final OutgoingPackets outgoing;
+
+    /** Null before the session has begun and after it has ended. Changed under the lock, as the fields below are. */
+    volatile @Nullable SessionRecord state;
+
+    volatile long recordId = SessionJournal.NO_RECORD;
+    volatile boolean hasSubscriptions;
+
+    /** Whether the record still says that the client is connected, which it was to the previous leader. */
+    volatile boolean awaitsClient;
+
+    /** Whether the {@link SubscriptionStore} has an entry for this client id, which may be empty. */
+    volatile boolean isInSubscriptionStore;
+
+    @Nullable
+    ClientHandler connection;
+
+    /** The publisher of the connection that left the pending will. */
+    @Nullable
+    Publisher willPublisher;
+
+    ClientSession(String clientId, OperationContext context, SessionJournal journal) {
+        this.clientId = clientId;
+        this.context = context;
+        this.incoming = new IncomingPackets(journal, this);
+        this.outgoing = new OutgoingPackets(journal, this);
+    }
+
+    String clientId() {
+        return clientId;
+    }
+
+    @Nullable
+    String owner() {
+        var current = state;
+        return current == null ? null : current.owner();
+    }
+
+    OperationContext context() {
+        return context;
+    }
+
+    IncomingPackets incoming() {
+        return incoming;
+    }
+
+    OutgoingPackets outgoing() {
+        return outgoing;
+    }
+
+    /** Whether the session outlives its connection. */
+    boolean isPersistent() {
+        var current = state;
+        return current != null && !current.expiry().isZero();
+    }
+
+    boolean isAttachedTo(ClientHandler handler) {
+        return handler.equals(connection);
+    }
+
+    void expireAfter(Duration interval) {
+        state = Objects.requireNonNull(state).withExpiry(interval);
+    }
+
+    /** Runs a step with the lock, in the operation context of this session. */
+    synchronized void locked(Step step) throws Exception {
+        inContext(step);
+    }
+
+    /** For threads that deliver messages: closing a consumer waits for them while it holds the lock. */
+    void inContext(Step step) throws Exception {
+        var previous = OperationContextImpl.getContext();
+        OperationContextImpl.setContext(context);
+        try {
+            step.run();
+        } finally {
+            OperationContextImpl.setContext(previous);
+        }
+    }
+
+    /** Work on a session that may write to the journal. */
+    interface Step {
+        void run() throws Exception;
+    }
+}

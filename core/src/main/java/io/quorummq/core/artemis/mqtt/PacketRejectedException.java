@@ -1,0 +1,18 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.mqtt;
+
+/** Ends the connection of a client. MQTT 5 clients are told the reason code and the message. */
+final class PacketRejectedException extends Exception {
+    private static final long serialVersionUID = 1L;
+
+    private final byte reasonCode;
+
+    PacketRejectedException(byte reasonCode, String reason) {
+        super(reason);
+        this.reasonCode = reasonCode;
+    }
+
+    byte reasonCode() {
+        return reasonCode;
+    }
+}

@@ -98,7 +98,8 @@ public final class CredentialSecurityManager implements ActiveMQSecurityManager5
         }
         // with the queue, where there is one: orders::subscription
         var bare = CompositeAddress.extractAddressName(address);
-        if (permissions.allow(login.credential(), roles, checkType, bare)) {
+        var queue = CompositeAddress.isFullyQualified(address) ? CompositeAddress.extractQueueName(address) : null;
+        if (permissions.allow(login.credential(), roles, checkType, bare, queue)) {
             return true;
         }
         tell(
@@ -119,6 +120,18 @@ public final class CredentialSecurityManager implements ActiveMQSecurityManager5
         return credential != null
                 && login.isRepeated(credential, session.getPassword())
                 && permissions.allow(credential, CheckType.SEND, address);
+    }
+
+    /** Whether no role of this user allows this, but the exemption for temporary queues does. */
+    boolean isOnlyExempt(@Nullable String user, CheckType permission, SimpleString address) {
+        return Optional.ofNullable(user)
+                .flatMap(credentials::find)
+                .filter(credential -> permissions.isOnlyExempt(credential, permission, address.toString()))
+                .isPresent();
+    }
+
+    boolean isGenerated(SimpleString name) {
+        return permissions.temporaryQueues().isGenerated(name.toString());
     }
 
     /** Whether this address exists for a user; every one does for this process itself. */
@@ -158,7 +171,10 @@ public final class CredentialSecurityManager implements ActiveMQSecurityManager5
     public Optional<String> lacking(String secretId, SimpleString address, CheckType... needed) {
         var credential = credentials.find(secretId);
         return Arrays.stream(needed)
-                .filter(permission -> credential.isEmpty() || !permissions.allow(credential.get(), permission, address))
+                .filter(permission -> credential.isEmpty()
+                        || !permissions.allow(credential.get(), permission, address)
+                        // these callers create no temporary addresses
+                        || (permission == CheckType.CREATE_ADDRESS && isOnlyExempt(secretId, permission, address)))
                 .findFirst()
                 .map(Permissions::name);
     }

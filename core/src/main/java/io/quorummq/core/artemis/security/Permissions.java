@@ -16,9 +16,8 @@ import org.apache.activemq.artemis.core.config.Configuration;
 import org.apache.activemq.artemis.core.security.CheckType;
 import org.apache.activemq.artemis.core.security.Role;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
-import org.apache.activemq.artemis.utils.OpenWireUUIDUtil;
 import org.apache.activemq.artemis.utils.SecurityFormatter;
-import org.apache.activemq.artemis.utils.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What {@code <security-settings>} allow, as in Artemis, and what Artemis itself leaves open. Without such settings everybody may do
@@ -30,23 +29,17 @@ public final class Permissions {
 
     private static final String ADVISORIES = "ActiveMQ.Advisory.";
     private static final Set<CheckType> READS = Set.of(CheckType.CONSUME, CheckType.BROWSE);
-    private static final Set<CheckType> OF_TEMPORARY_QUEUES = Set.of(
-            CheckType.CREATE_ADDRESS,
-            CheckType.CREATE_NON_DURABLE_QUEUE,
-            CheckType.DELETE_ADDRESS,
-            CheckType.DELETE_NON_DURABLE_QUEUE,
-            CheckType.SEND,
-            CheckType.CONSUME,
-            CheckType.BROWSE);
 
     private final boolean areSet;
     private final Owners owners = new Owners();
     private final Supplier<ActiveMQServer> server;
+    private final TemporaryQueues temporaryQueues;
 
     /** @param server asked when somebody wants to do something */
     public Permissions(Configuration configuration, Supplier<ActiveMQServer> server) {
         this.areSet = areSetIn(configuration);
         this.server = server;
+        this.temporaryQueues = new TemporaryQueues(server);
     }
 
     /** Whether roles mean anything by this configuration. */
@@ -55,9 +48,29 @@ public final class Permissions {
                 || !configuration.getSecuritySettingPlugins().isEmpty();
     }
 
-    /** @param granted what the setting for this address grants */
-    boolean allow(Credential credential, Set<Role> granted, CheckType permission, String address) {
-        return reaches(credential, address) && rolesAllow(credential, granted, permission, address);
+    /**
+     * Whether the credential may do this.
+     *
+     * @param granted what the setting for this address grants
+     * @param queue the queue at this address that the operation is about, if any
+     */
+    boolean allow(
+            Credential credential, Set<Role> granted, CheckType permission, String address, @Nullable String queue) {
+        return reaches(credential, address)
+                && (rolesAllow(credential, granted, permission, address)
+                        || (!address.startsWith(BETWEEN_BROKERS)
+                                && temporaryQueues.exempt(credential, permission, address, queue)));
+    }
+
+    /** Whether no role of the credential allows this, but the exemption for temporary queues does. */
+    boolean isOnlyExempt(Credential credential, CheckType permission, String address) {
+        return areSet
+                && temporaryQueues.exempt(credential, permission, address, null)
+                && !rolesAllow(credential, server.get().getSecurityRepository().getMatch(address), permission, address);
+    }
+
+    TemporaryQueues temporaryQueues() {
+        return temporaryQueues;
     }
 
     private boolean rolesAllow(Credential credential, Set<Role> granted, CheckType permission, String address) {
@@ -67,8 +80,7 @@ public final class Permissions {
         if (address.startsWith(BETWEEN_BROKERS)) {
             return false;
         }
-        return (isGranted(credential, granted, permission) && allowsAllOf(credential, permission, address))
-                || isOfTemporaryQueue(permission, address);
+        return isGranted(credential, granted, permission) && allowsAllOf(credential, permission, address);
     }
 
     /** As {@link #allow}, with the setting for this address looked up. */
@@ -79,7 +91,8 @@ public final class Permissions {
                         credential,
                         server.get().getSecurityRepository().getMatch(address.toString()),
                         permission,
-                        address.toString());
+                        address.toString(),
+                        null);
     }
 
     public Owners owners() {
@@ -163,18 +176,6 @@ public final class Permissions {
             throw new IllegalStateException("the stored security settings cannot be read", e);
         }
         return settings;
-    }
-
-    /**
-     * Who asks and waits for an answer needs a queue whose name no setting can know. It is made before anybody can see that it is
-     * temporary, but for the form of its name, and only who was told that name can use it.
-     */
-    private boolean isOfTemporaryQueue(CheckType permission, String address) {
-        if (!OF_TEMPORARY_QUEUES.contains(permission) || !(UUID.isUUID(address) || OpenWireUUIDUtil.isUUID(address))) {
-            return false;
-        }
-        var known = server.get().getAddressInfo(SimpleString.of(address));
-        return known == null || known.isTemporary();
     }
 
     /** As broker.xml calls it: {@code createDurableQueue}. */

@@ -7,6 +7,7 @@ import io.quorummq.core.artemis.limit.LimitExceededException;
 import io.quorummq.core.artemis.limit.OpenTransaction;
 import io.quorummq.core.artemis.limit.OpenTransactions;
 import io.quorummq.core.artemis.limit.SessionUsage;
+import io.quorummq.core.artemis.security.CreationRules;
 import io.quorummq.core.artemis.send.Refusal;
 import io.quorummq.core.artemis.tenant.Owners;
 import io.quorummq.core.limit.Limit;
@@ -55,6 +56,7 @@ import org.jspecify.annotations.Nullable;
 public final class TenantSession extends ServerSessionImpl {
     private final Admission admission;
     private final SessionNames names;
+    private final CreationRules creationRules;
     private final SessionUsage usage;
 
     /** Whether this is the session on which an OpenWire connection begins its transactions. False during construction. */
@@ -102,6 +104,7 @@ public final class TenantSession extends ServerSessionImpl {
                 securityDomain,
                 isLegacyProducer);
         this.admission = admission;
+        this.creationRules = new CreationRules(server, admission.security(), this);
         this.usage = usage;
         this.beginsOpenWireTransactions = callback == null && usage.isOpenWire();
         this.names = new SessionNames(
@@ -173,6 +176,9 @@ public final class TenantSession extends ServerSessionImpl {
         var bare = removePrefix(address.getName());
         var isClaimed = admission.tenants().claim(bare, names.tenant());
         return making(bare, () -> {
+            if (!isClaimed && !address.isTemporary()) {
+                creationRules.checkPermanentAddress(bare);
+            }
             admission.limits().queues().requireRoomForAddress(bare, remotingConnection.getRemoteAddress());
             if ((isClaimed || address.isTemporary()) && server.getAddressInfo(bare) == null) {
                 usage.connection().addQueue(bare);
@@ -190,18 +196,18 @@ public final class TenantSession extends ServerSessionImpl {
         if (queue.isTemporary()) {
             admission.tenants().claim(address, names.tenant());
         }
-        return making(address, () -> super.createQueue(admitted(queue)));
+        return making(address, () -> super.createQueue(admitted(queue, queue.isTemporary())));
     }
 
     @Override
     public void createSharedQueue(QueueConfiguration queue) throws Exception {
         making(removePrefix(queue.getAddress()), () -> {
-            super.createSharedQueue(admitted(queue));
+            super.createSharedQueue(admitted(queue, false));
             return queue;
         });
     }
 
-    private QueueConfiguration admitted(QueueConfiguration queue) throws ActiveMQException {
+    private QueueConfiguration admitted(QueueConfiguration queue, boolean endsWithConnection) throws ActiveMQException {
         var name = removePrefix(named(queue).getName());
         var address = removePrefix(queue.getAddress());
 
@@ -213,6 +219,7 @@ public final class TenantSession extends ServerSessionImpl {
             throw names.missing(name);
         }
         var bare = QueueConfiguration.of(queue).setName(name).setAddress(address);
+        creationRules.checkQueue(bare, endsWithConnection);
         admission.limits().queues().requireRoom(bare, remotingConnection.getRemoteAddress());
         admission.tenants().requireRoom(bare);
         if ((queue.isTemporary() || !queue.isDurable()) && server.locateQueue(name) == null) {

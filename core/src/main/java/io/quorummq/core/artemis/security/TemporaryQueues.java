@@ -1,0 +1,64 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.security;
+
+import io.quorummq.core.credential.Credential;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.security.CheckType;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.utils.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The exemption that lets clients use temporary queues without a permission: a reply queue has a name that no security setting can
+ * anticipate. Artemis does not say whether a queue is temporary when it asks for the permission to create it, so the exemption goes
+ * by the form of the address, and {@link CreationRules} rejects what is not temporary.
+ */
+final class TemporaryQueues {
+    private static final Set<CheckType> EXEMPT = Set.of(
+            CheckType.CREATE_ADDRESS,
+            CheckType.CREATE_NON_DURABLE_QUEUE,
+            CheckType.DELETE_ADDRESS,
+            CheckType.DELETE_NON_DURABLE_QUEUE,
+            CheckType.SEND,
+            CheckType.CONSUME,
+            CheckType.BROWSE);
+
+    /** An OpenWire connection id and a counter. The id begins with {@code ID:} and a host name, or with a prefix that the client sets. */
+    private static final Pattern OPENWIRE =
+            Pattern.compile(".{0,300}-\\d{1,19}-\\d{1,19}-\\d{1,19}:\\d{1,19}:\\d{1,19}");
+
+    private final Supplier<ActiveMQServer> server;
+
+    TemporaryQueues(Supplier<ActiveMQServer> server) {
+        this.server = server;
+    }
+
+    /** @param queue the queue at this address that the operation is about, if any */
+    boolean exempt(Credential credential, CheckType permission, String address, @Nullable String queue) {
+        if (!EXEMPT.contains(permission) || !isGenerated(address)) {
+            return false;
+        }
+        var known = server.get().getAddressInfo(SimpleString.of(address));
+        return (known == null || known.isTemporary())
+                && (permission != CheckType.DELETE_NON_DURABLE_QUEUE || isCreator(credential, queue));
+    }
+
+    /** Whether client libraries generate names of this form. None is a wildcard, or lies below an application's address. */
+    boolean isGenerated(String name) {
+        if (UUID.isUUID(name)) {
+            return true;
+        }
+        var wildcards = server.get().getConfiguration().getWildcardConfiguration();
+        return OPENWIRE.matcher(name).matches()
+                && !wildcards.isWild(name)
+                && (name.startsWith("ID:") || name.indexOf(wildcards.getDelimiter()) < 0);
+    }
+
+    private boolean isCreator(Credential credential, @Nullable String queue) {
+        var found = queue == null ? null : server.get().locateQueue(SimpleString.of(queue));
+        return found == null || SimpleString.of(credential.secretId()).equals(found.getUser());
+    }
+}

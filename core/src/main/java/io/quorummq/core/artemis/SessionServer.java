@@ -87,6 +87,10 @@ abstract class SessionServer extends ActiveMQServerImpl {
             String securityDomain,
             boolean isLegacyProducer)
             throws Exception {
+        if ("OPENWIRE".equals(connection.getProtocolName())) {
+            // The connection has no client id yet when its user logs in.
+            security.checkClientId(username, connection.getClientID(), connection);
+        }
         var converting = callback == null ? null : around(callback);
         callBrokerSessionPlugins(plugin -> plugin.beforeCreateSession(
                 name,

@@ -13,6 +13,7 @@ import java.util.Arrays;
 import java.util.Optional;
 import java.util.Set;
 import javax.security.auth.Subject;
+import org.apache.activemq.artemis.api.core.ActiveMQSecurityException;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.remoting.impl.invm.InVMConnection;
 import org.apache.activemq.artemis.core.security.CheckType;
@@ -142,6 +143,26 @@ public final class CredentialSecurityManager implements ActiveMQSecurityManager5
                         .find(user)
                         .map(credential -> permissions.reaches(credential, address.toString()))
                         .orElse(true);
+    }
+
+    /**
+     * Rejects a client id with a tenant's prefix, unless the user is an operator. The ids of a tenant's own users always get their
+     * tenant's prefix, so they cannot collide with those of others.
+     */
+    public void checkClientId(@Nullable String user, @Nullable String clientId, RemotingConnection connection)
+            throws ActiveMQSecurityException {
+        if (user == null || clientId == null || !owners().areSeveral()) {
+            return;
+        }
+        var owner = owners().of(clientId);
+        if (!owner.isDefault()
+                && clientId.startsWith(owner.addressOf(""))
+                && tenantOf(user).isDefault()
+                && !reaches(user, SimpleString.of(clientId))) {
+            var reason = "client ids that begin with '" + owner.addressOf("") + "' are reserved for a tenant";
+            denials.addOnce(user, connection.getRemoteAddress(), reason);
+            throw new ActiveMQSecurityException("Client id " + clientId + " is not allowed: " + reason);
+        }
     }
 
     /** The default tenant for who has no credential, as this process itself. */

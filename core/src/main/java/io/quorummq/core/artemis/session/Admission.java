@@ -69,6 +69,9 @@ public final class Admission {
         if (user == null || counted.contains(connection.getID())) {
             return;
         }
+        if (connection instanceof ActiveMQProtonRemotingConnection) {
+            security.checkClientId(user, connection.getClientID(), connection);
+        }
         var tenant = security.tenantOf(user);
         try {
             var usage = tenants().of(tenant);

@@ -302,18 +302,26 @@ public final class TenantSession extends ServerSessionImpl {
 
     @Override
     public boolean addUniqueMetaData(String key, String data) throws Exception {
+        checkClientId(key, data);
         return super.addUniqueMetaData(key, names.tenant().addressOf(data));
     }
 
     /** Else it could take a client id that another tenant needs. */
     @Override
     public void addMetaData(String key, String data) throws Exception {
+        checkClientId(key, data);
         var tenant = names.tenant();
         super.addMetaData(
                 key,
                 key.equals(ClientSession.JMS_SESSION_CLIENT_ID_PROPERTY)
                         ? tenant.addressOf(tenant.nameOf(data))
                         : data);
+    }
+
+    private void checkClientId(String key, String data) throws ActiveMQException {
+        if (key.equals(ClientSession.JMS_SESSION_CLIENT_ID_PROPERTY)) {
+            admission.security().checkClientId(getUsername(), data, remotingConnection);
+        }
     }
 
     /** A core client that is ahead of a rate gets its credit later. */

@@ -13,7 +13,7 @@ public interface FeatureLevel {
     /** CMQ's topics and subscriptions, message replay, tenants, rate limits and half messages. */
     int TOPICS = 3;
 
-    /** Half messages and MQTT sessions have owners; decision 19 lists all that this level stores. */
+    /** MQTT sessions have owners; decision 19 lists everything that this level stores. */
     int OWNERSHIP = 4;
 
     /** The level of a broker that does not share its data with nodes of another version. */

@@ -117,6 +117,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
     /** Each takes its turn after those before it. */
     private List<EnginePart> parts() {
         var queues = context.queues();
+        var permissions = new CallerPermissions(server, security);
         var creationTimes = new CreationTimes(server);
         var limits = new LimitEngine(server, settings.limits(), alarm, context.clock());
         var tenants = new TenantEngine(server, security.owners(), context.totals(), limits.queues());
@@ -134,9 +135,8 @@ public final class EmbeddedArtemis implements AutoCloseable {
                 topics,
                 new PushQueues(server, context, settings.pushedBytesMax(), settings.ageScan()),
                 new PageTransactionCleaner(server, context.budget()),
-                new HalfEngine(server, context, sendLimits, server.answers()),
-                new ManagementEngine(
-                        server, context, new CallerPermissions(server, security), sendLimits, System::nanoTime),
+                new HalfEngine(server, context, sendLimits, server.answers(), permissions::mayManageItsTenant),
+                new ManagementEngine(server, context, permissions, sendLimits, System::nanoTime),
                 new MqttEngine(server, context, security, credentials, incomingFlow.frameBytesMax()),
                 new ClientStateLimits(server, context.budget()),
                 new AgeScan(server, queues, settings.ageScan()));

@@ -150,7 +150,7 @@ public final class CmqQueue {
         return Attribute.TRANSACTION.of(queue.attributes()) == 1;
     }
 
-    /** To decide them, which who may send may do. */
+    /** The half messages of this queue, for a caller with the permission to send. */
     public HalfMessages halfMessages() {
         queues.require(broker, Permission.SEND, queue.name());
         return broker.halfMessages(queue);

@@ -16,8 +16,12 @@ public interface HalfMessages {
     /** Stores all or none; the credential of this id is asked for the outcome after this time, and again until it answers. */
     CompletionStage<List<MessageId>> prepare(List<NewMessage> messages, String account, Duration firstQuery);
 
-    /** Commits or rolls back. Refuses with 4490/10770 what is no half message any more, once that is durable, and with 6040/10750 a commit for which the queue has no room. */
-    CompletionStage<Void> confirm(MessageId id, boolean commits);
+    /**
+     * Commits or rolls back for the credential of this id. Fails with 4000/10461 unless the credential sent the message or is a
+     * manager, with 4490/10770 if the message has been decided, once that decision is durable, and with 6040/10750 if the queue has
+     * no room for the commit.
+     */
+    CompletionStage<Void> confirm(MessageId id, String account, boolean commits);
 
     /** The messages that the credential of this id is asked about now; empty if none fell due while it waited. Can be cancelled. */
     CompletableFuture<List<Query>> queries(String account, int max, Duration wait);

@@ -17,7 +17,7 @@ public final class ConfirmTransaction implements QueueAction {
         params.required("state");
         var commits = params.oneOf("state", "commit", "rollback").equals("commit");
         return queue.halfMessages()
-                .confirm(new MessageId(params.requiredLong("msgId")), commits)
+                .confirm(new MessageId(params.requiredLong("msgId")), caller.account(), commits)
                 .thenApply(done -> Reply.done());
     }
 

@@ -18,6 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.journal.RecordInfo;
 import org.apache.activemq.artemis.core.security.SecurityAuth;
@@ -41,13 +42,21 @@ public final class HalfEngine implements EnginePart, ActiveMQServerQueuePlugin {
     private final Room room;
     private final JmsHalves jms;
     private final HalfMemory memory;
+    private final Predicate<String> managers;
     private final Map<Long, HalfQueue> queues = new ConcurrentHashMap<>();
     private final Map<Long, HalfMessage> loaded = new LinkedHashMap<>();
     private boolean isServing;
     private volatile boolean isClosed;
     private @Nullable ScheduledFuture<?> next;
 
-    public HalfEngine(ActiveMQServer server, EngineContext context, SendLimits limits, HeldAnswers answers) {
+    /** @param managers whether the credential of an id may decide the half messages of others */
+    public HalfEngine(
+            ActiveMQServer server,
+            EngineContext context,
+            SendLimits limits,
+            HeldAnswers answers,
+            Predicate<String> managers) {
+        this.managers = managers;
         this.server = server;
         this.context = context;
         this.memory = new HalfMemory(context.budget().heapBytes() / HEAP_DIVISOR);
@@ -71,7 +80,7 @@ public final class HalfEngine implements EnginePart, ActiveMQServerQueuePlugin {
 
     private HalfQueue queueOf(GateQueue queue) {
         var halves = queues.computeIfAbsent(
-                queue.getID(), id -> new HalfQueue(server, queue, room, memory, context.clock()));
+                queue.getID(), id -> new HalfQueue(server, queue, room, memory, context.clock(), managers));
         if (isClosed) {
             halves.endPolls(new BrokerClosedException());
         }

@@ -36,6 +36,11 @@ final class HalfMessage {
             return new Sender(account, "", "");
         }
 
+        /** Whether this credential counts as the sender. Any does for a message that was stored without an owner. */
+        boolean is(String other) {
+            return account.isEmpty() || account.equals(other);
+        }
+
         /** The same for all messages whose questions go the same way. */
         Sender listener() {
             return new Sender(account, replyTo, "");

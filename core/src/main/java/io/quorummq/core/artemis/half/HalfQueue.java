@@ -23,16 +23,20 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import org.apache.activemq.artemis.api.core.ActiveMQAddressFullException;
 import org.apache.activemq.artemis.api.core.ActiveMQNonExistentQueueException;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.core.persistence.impl.journal.LargeServerMessageImpl;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.Consumer;
 import org.apache.activemq.artemis.core.server.Queue;
+import org.apache.activemq.artemis.core.server.ServerConsumer;
 import org.apache.activemq.artemis.core.server.impl.RoutingContextImpl;
 import org.apache.activemq.artemis.core.settings.impl.AddressFullMessagePolicy;
 import org.apache.activemq.artemis.core.transaction.Transaction;
@@ -50,6 +54,7 @@ final class HalfQueue implements HalfMessages {
     private final Room room;
     private final HalfMemory memory;
     private final InstantSource clock;
+    private final Predicate<String> managers;
     private final HalfJournal journal;
     private final CheckBacks checkBacks = new CheckBacks(() -> attribute(Attribute.MAX_QUERY_COUNT));
 
@@ -63,12 +68,19 @@ final class HalfQueue implements HalfMessages {
         void in(Transaction tx) throws Exception;
     }
 
-    HalfQueue(ActiveMQServer server, GateQueue queue, Room room, HalfMemory memory, InstantSource clock) {
+    HalfQueue(
+            ActiveMQServer server,
+            GateQueue queue,
+            Room room,
+            HalfMemory memory,
+            InstantSource clock,
+            Predicate<String> managers) {
         this.server = server;
         this.queue = queue;
         this.room = room;
         this.memory = memory;
         this.clock = clock;
+        this.managers = managers;
         this.journal = new HalfJournal(server.getStorageManager());
     }
 
@@ -140,8 +152,12 @@ final class HalfQueue implements HalfMessages {
     }
 
     @Override
-    public synchronized CompletionStage<Void> confirm(MessageId id, boolean commits) {
+    public synchronized CompletionStage<Void> confirm(MessageId id, String account, boolean commits) {
         var half = byId.get(id.value());
+        if (half != null && !half.sender.is(account) && !managers.test(account)) {
+            throw CmqError.NO_PERMISSION.because(
+                    "msgId", id, "a half message that this SecretId sent, or any with the permission manage");
+        }
         if (half != null && half.decision == null) {
             return decide(half, commits).thenAccept(committed -> {});
         }
@@ -277,7 +293,7 @@ final class HalfQueue implements HalfMessages {
         polls.all().forEach(this::serve);
         for (var listener : checkBacks.listeners()) {
             var replies = listener.replyTo().isEmpty() ? null : server.locateQueue(listener.replyTo());
-            if (replies != null && hears(replies)) {
+            if (replies != null && hears(replies, listener)) {
                 askAt(replies, checkBacks.ask(listener, AT_A_LOOK_MAX, clock.millis()));
             }
         }
@@ -293,19 +309,28 @@ final class HalfQueue implements HalfMessages {
         }
     }
 
-    /** A question that would not arrive must not count. */
-    private boolean hears(Queue replies) {
+    /** A question that would not reach the sender must not count. */
+    private boolean hears(Queue replies, HalfMessage.Sender sender) {
         var pages = replies.getPagingStore();
         var isFull = pages != null
                 && (pages.getAddressFullMessagePolicy() == AddressFullMessagePolicy.PAGE
                         ? pages.isPageFull()
                         : pages.isFull());
         return replies.getName().equals(replies.getAddress())
-                && replies.getConsumerCount() > 0
+                && replies.getConsumers().stream().anyMatch(consumer -> deliversTo(consumer, sender))
                 && replies.getFilter() == null
                 && replies.isEnabled()
                 && !isFull
                 && !server.getPagingManager().isDiskFull();
+    }
+
+    /** A consumer without a session, such as a bridge, was set up by the operator to pass the questions on. */
+    private boolean deliversTo(Consumer consumer, HalfMessage.Sender sender) {
+        if (!(consumer instanceof ServerConsumer ofClient)) {
+            return true;
+        }
+        var session = server.getSessionByID(ofClient.getSessionID());
+        return session != null && sender.is(Objects.toString(session.getUsername(), ""));
     }
 
     private void askAt(Queue replies, List<HalfMessage> due) {

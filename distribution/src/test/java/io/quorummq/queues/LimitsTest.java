@@ -10,6 +10,8 @@ import io.quorummq.config.Port;
 import io.quorummq.queues.SharedNode.Jms;
 import io.quorummq.queues.SharedNode.User;
 import jakarta.jms.JMSException;
+import jakarta.jms.JMSSecurityException;
+import jakarta.jms.ResourceAllocationException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -21,6 +23,7 @@ import org.apache.activemq.artemis.api.core.management.ManagementHelper;
 import org.apache.activemq.artemis.api.core.management.ResourceNames;
 import org.apache.qpid.jms.JmsConnection;
 import org.apache.qpid.jms.JmsSendTimedOutException;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -60,15 +63,24 @@ final class LimitsTest extends OnSharedNode {
         var user = shared.tenant("maxQueues=1 maxTopics=0 maxConnections=1");
         var session = user.session(client);
         session.createConsumer(session.createQueue(user.address("a")));
-        assertThatThrownBy(() -> user.session(client)).isInstanceOf(JMSException.class);
+        assertResourceError(client, () -> user.session(client), "maxConnections=1");
         assertThat(user.outcome("ReceiveMessage queueName=a pollingWaitSeconds=1"))
                 .isEqualTo("4480/10460");
-        assertThatThrownBy(() -> session.createConsumer(session.createQueue(user.address("b"))))
-                .hasStackTraceContaining("maxQueues=1");
-        assertThatThrownBy(() -> session.createConsumer(session.createTopic(user.address("c"))))
-                .hasStackTraceContaining("maxTopics=0");
+        assertResourceError(
+                client, () -> session.createConsumer(session.createQueue(user.address("b"))), "maxQueues=1");
+        assertResourceError(
+                client, () -> session.createConsumer(session.createTopic(user.address("c"))), "maxTopics=0");
         shared.closeClients();
         await().ignoreExceptions().until(() -> user.session(client) != null);
+    }
+
+    /** Artemis' client throws no more specific exception for any resource error. */
+    private static void assertResourceError(Jms client, ThrowingCallable request, String limit) {
+        assertThatThrownBy(request)
+                .isInstanceOf(client == Jms.CORE ? JMSException.class : ResourceAllocationException.class)
+                .isNotInstanceOf(JMSSecurityException.class)
+                .hasStackTraceContaining("Resource limit exceeded")
+                .hasStackTraceContaining(limit);
     }
 
     @ParameterizedTest

@@ -58,9 +58,8 @@ public final class ConnectionUsage {
         if (isLoggedIn) {
             return;
         }
-        var isMqtt = ErrorFrames.isMqtt(connection.getProtocolName());
         try {
-            if (isMqtt) {
+            if (isMqtt()) {
                 acquire(Resource.SESSION); // its only session cannot be rejected safely later
                 release(Resource.SESSION);
             }
@@ -68,13 +67,22 @@ public final class ConnectionUsage {
                 throw reject(Limit.CONNECTIONS);
             }
         } catch (LimitExceededException e) {
-            countRejection();
-            channel().ifPresent(channel -> ErrorFrames.send(connection.getProtocolName(), channel, e, true));
-            // The client has its error already; Artemis would log any other exception for each MQTT client.
-            throw isMqtt ? new ActiveMQSecurityException(e.reason()) : e;
+            throw rejectLogin(e);
         }
         isLoggedIn = true;
         whenClosed(() -> ofBroker.add(Limit.CONNECTIONS, -1));
+    }
+
+    /** Reports a limit that prevents the login, and returns the exception to throw to Artemis. */
+    public ActiveMQException rejectLogin(LimitExceededException error) {
+        countRejection();
+        channel().ifPresent(channel -> ErrorFrames.send(connection.getProtocolName(), channel, error, true));
+        // The client has its error already; Artemis would log any other exception for each MQTT client.
+        return isMqtt() ? new ActiveMQSecurityException(error.reason()) : error;
+    }
+
+    private boolean isMqtt() {
+        return ErrorFrames.isMqtt(connection.getProtocolName());
     }
 
     /** Counts one more; the caller must {@link #release} it. */

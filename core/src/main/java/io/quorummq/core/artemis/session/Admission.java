@@ -6,6 +6,7 @@ import io.quorummq.core.artemis.amqp.TenantPrefixes;
 import io.quorummq.core.artemis.half.HalfEngine;
 import io.quorummq.core.artemis.half.JmsHalves;
 import io.quorummq.core.artemis.limit.LimitEngine;
+import io.quorummq.core.artemis.limit.LimitExceededException;
 import io.quorummq.core.artemis.message.MessageMapper;
 import io.quorummq.core.artemis.mqtt.MqttEngine;
 import io.quorummq.core.artemis.queue.EngineContext;
@@ -19,7 +20,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
-import org.apache.activemq.artemis.api.core.ActiveMQSecurityException;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.postoffice.impl.LocalQueueBinding;
@@ -86,7 +86,7 @@ public final class Admission {
                 end.connectionClosed();
             }
         } catch (CmqException refused) {
-            throw new ActiveMQSecurityException(refused.message());
+            throw limits().of(connection).rejectLogin(LimitExceededException.of(refused));
         }
         if (!tenant.isDefault() && connection instanceof ActiveMQProtonRemotingConnection amqp) {
             TenantPrefixes.give(amqp, tenant);

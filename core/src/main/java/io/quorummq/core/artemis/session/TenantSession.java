@@ -235,7 +235,7 @@ public final class TenantSession extends ServerSessionImpl {
             }
             return make.call();
         } catch (CmqException tooMany) {
-            throw new Refusal(tooMany.message());
+            throw usage.connection().reported(LimitExceededException.of(tooMany));
         } catch (LimitExceededException tooMany) {
             throw usage.connection().reported(tooMany);
         } finally {

@@ -250,7 +250,8 @@ final class ConsoleTest {
     }
 
     @Test
-    void healthAndMetricsAnswerWhileTheConsoleIsFull() throws Exception {
+    void otherUsersAndHealthAreServedWhileOneUserWithholdsRequestBodies() throws Exception {
+        var other = stranger.loggedIn(add("patient", KEY));
         var stalled = new ArrayList<Socket>();
         try {
             while (admin.status("DescribeSession") != 503) {
@@ -258,6 +259,7 @@ final class ConsoleTest {
                 stalled.add(sending(headOf("PutMessage") + "Content-Length: 100\r\n", "a="));
             }
 
+            assertThat(other.status("DescribeSession")).isEqualTo(200);
             assertThat(stranger.get("/health/ready").statusCode()).isEqualTo(200);
             assertThat(stranger.get("/metrics").statusCode()).isEqualTo(200);
         } finally {

@@ -42,8 +42,8 @@ public final class AdminServer implements AutoCloseable {
     private static final int WAITING_CONNECTIONS_MAX = 64;
     private static final int CONNECTIONS_MAX = 512;
 
-    /** At the connection limit, idle connections make room quickly, so that health probes get through. */
-    private static final int IDLE_MILLIS_AT_LIMIT = 1000;
+    /** Above this, old connections are closed, so that health probes and other users get through. */
+    private static final int KEPT_CONNECTIONS_MAX = 480;
 
     private final AdminSettings settings;
     private final ServerConnector plain;
@@ -94,9 +94,8 @@ public final class AdminServer implements AutoCloseable {
         connector.setIdleTimeout(IDLE_MILLIS_MAX);
         connector.setAcceptQueueSize(WAITING_CONNECTIONS_MAX);
         server.addConnector(connector);
-        var limit = new NetworkConnectionLimit(CONNECTIONS_MAX, server);
-        limit.setEndPointIdleTimeout(IDLE_MILLIS_AT_LIMIT);
-        server.addBean(limit);
+        connector.addEventListener(new ConnectionEviction(KEPT_CONNECTIONS_MAX));
+        server.addBean(new NetworkConnectionLimit(CONNECTIONS_MAX, server));
         return connector;
     }
 

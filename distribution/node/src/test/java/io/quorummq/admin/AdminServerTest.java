@@ -6,12 +6,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorummq.core.ConfigurationException;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.util.ArrayList;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
@@ -60,6 +64,40 @@ final class AdminServerTest {
                         .endsWith("{\"alive\":true}");
             }
         }
+    }
+
+    @Test
+    void theClientWithTheMostConnectionsLosesItsOldestToMakeRoom() throws Exception {
+        var held = new ArrayList<Socket>();
+        try (var server = new AdminServer(new AdminSettings("127.0.0.1", freePort()), new Following(), () -> "")) {
+            server.start();
+            var host = InetAddress.getByName("127.0.0.1");
+            var port = server.endpoint().getPort();
+            try (var other = new Socket(host, port, InetAddress.getByName("127.0.0.2"), 0)) {
+                assertThat(statusOf(other)).isEqualTo("HTTP/1.1 200 OK");
+                for (var i = 0; i < 500; i++) {
+                    var socket = new Socket(host, port);
+                    held.add(socket);
+                    assertThat(statusOf(socket)).isEqualTo("HTTP/1.1 200 OK");
+                }
+
+                assertThat(held.get(0).getInputStream().read()).isEqualTo(-1);
+                assertThat(statusOf(held.get(499))).isEqualTo("HTTP/1.1 200 OK");
+                assertThat(statusOf(other)).isEqualTo("HTTP/1.1 200 OK");
+            }
+        } finally {
+            for (var socket : held) {
+                socket.close();
+            }
+        }
+    }
+
+    /** Sends one request and leaves the connection open. */
+    private static String statusOf(Socket socket) throws IOException {
+        socket.setSoTimeout(20_000);
+        socket.getOutputStream().write("HEAD /health/live HTTP/1.1\r\nHost: h\r\n\r\n".getBytes(US_ASCII));
+        var head = new BufferedReader(new InputStreamReader(socket.getInputStream(), US_ASCII));
+        return head.lines().takeWhile(line -> !line.isEmpty()).toList().get(0);
     }
 
     @Test

@@ -17,7 +17,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -39,8 +38,10 @@ public final class Console implements Request.Handler, AutoCloseable {
     private static final String CALLS = "api/";
     private static final byte[] DONE = "{}".getBytes(UTF_8);
     private static final int THREADS = 4;
-    private static final int WAITING_MAX = 256;
-    private static final int CALLS_MAX = 64;
+
+    /** More than both ports have connections, so that the requests of one client cannot fill the queue. */
+    private static final int WAITING_MAX = 2048;
+
     private static final int LOGIN_BYTES_MAX = 4 << 10;
     private static final int CALL_BYTES_MAX = 1 << 20;
 
@@ -48,7 +49,7 @@ public final class Console implements Request.Handler, AutoCloseable {
     private final Logins logins;
     private final ActionCalls actions;
     private final ClusterCalls cluster;
-    private final Semaphore calls = new Semaphore(CALLS_MAX);
+    private final CallSlots calls = new CallSlots();
     private final ExecutorService threads = new ThreadPoolExecutor(
             THREADS,
             THREADS,
@@ -116,10 +117,8 @@ public final class Console implements Request.Handler, AutoCloseable {
 
     /** Large bodies are read from those alone who have logged in, and few at a time. */
     private CompletableFuture<byte[]> admit(String call, Credential user, Exchange exchange) {
-        if (!calls.tryAcquire()) {
-            throw new RejectedExecutionException();
-        }
-        Request.addCompletionListener(exchange.request(), failure -> calls.release());
+        calls.acquire(user.secretId());
+        Request.addCompletionListener(exchange.request(), failure -> calls.release(user.secretId()));
         return exchange.form(CALL_BYTES_MAX).thenComposeAsync(form -> perform(call, user, form, exchange), threads);
     }
 

@@ -17,6 +17,9 @@ final class LoginThrottle {
     private static final int FAILURES_OF_ADDRESS_MAX = 30;
     private static final int ADDRESSES_MAX = 1000;
 
+    /** Stands for all addresses that do not fit into the table. */
+    private static final String OTHER_ADDRESSES = "";
+
     private final InstantSource clock;
     private final Map<String, List<String>> failedUsersByAddress = new HashMap<>();
     private Instant windowEnd = Instant.MIN;
@@ -43,8 +46,25 @@ final class LoginThrottle {
         return true;
     }
 
+    /**
+     * For an existing user whom {@link #allows} has rejected: applies only the limit for that user. Many users share an address behind
+     * a proxy or a tunnel, and failures under other names must not lock them out.
+     */
+    synchronized boolean allowsExisting(String address, String user) {
+        var failed = failedUsersByAddress.computeIfAbsent(tracked(address), first -> new ArrayList<>());
+        if (Collections.frequency(failed, user) >= FAILURES_OF_USER_MAX) {
+            return false;
+        }
+        failed.add(user);
+        return true;
+    }
+
+    private String tracked(String address) {
+        return failedUsersByAddress.containsKey(address) ? address : OTHER_ADDRESSES;
+    }
+
     synchronized void succeeded(String address, String user) {
-        var failed = failedUsersByAddress.get(address);
+        var failed = failedUsersByAddress.get(tracked(address));
         if (failed != null) {
             failed.remove(user);
         }

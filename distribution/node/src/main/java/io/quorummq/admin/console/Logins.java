@@ -65,20 +65,27 @@ public final class Logins {
 
     /** Answers the stored key that fits. The refusal does not say whether the user exists; the log does. */
     private String check(String user, String password, String address) {
-        if (!throttle.allows(address, OneLine.of(user, USER_CHARACTERS_MAX))) {
-            refusals.addOnce(user, address, "too many attempts");
-            throw new ConsoleException(
-                    HttpStatus.TOO_MANY_REQUESTS_429, "Too many failed logins. Try again in a minute.");
-        }
         var keys = credentials.find(user).map(Credential::keys).orElse(List.of());
+        var isThrottled = !throttle.allows(address, OneLine.of(user, USER_CHARACTERS_MAX));
+        if (isThrottled && (keys.isEmpty() || !throttle.allowsExisting(address, user))) {
+            throw tooManyAttempts(user, address);
+        }
         var key =
                 keys.stream().filter(stored -> passwords.isOf(stored, password)).findFirst();
+        if (key.isEmpty() && isThrottled) {
+            throw tooManyAttempts(user, address);
+        }
         if (key.isEmpty()) {
             refusals.add(user, address, () -> keys.isEmpty() ? "there is no such credential" : "the key is wrong");
             throw wrongLogin();
         }
         throttle.succeeded(address, user);
         return key.get();
+    }
+
+    private ConsoleException tooManyAttempts(String user, String address) {
+        refusals.addOnce(user, address, "too many attempts");
+        return new ConsoleException(HttpStatus.TOO_MANY_REQUESTS_429, "Too many failed logins. Try again in a minute.");
     }
 
     /** The credential as it is now, so that a change of roles counts at once. */

@@ -1,0 +1,70 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.admin;
+
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.eclipse.jetty.io.Connection;
+import org.eclipse.jetty.io.EndPoint;
+import org.eclipse.jetty.io.SocketChannelEndPoint;
+
+/**
+ * Keeps room for new connections: above a limit, it closes the oldest connection of the client address that has the most. An idle
+ * timeout is not enough, because a client can keep its connections busy without logging in.
+ */
+final class ConnectionEviction implements Connection.Listener {
+    private final int connectionsMax;
+
+    /** The oldest first. */
+    private final Map<EndPoint, InetAddress> open = new LinkedHashMap<>();
+
+    private final Map<InetAddress, Integer> countByClient = new HashMap<>();
+
+    ConnectionEviction(int connectionsMax) {
+        this.connectionsMax = connectionsMax;
+    }
+
+    /** With TLS, Jetty reports two connections for each socket; only the outer one counts. */
+    @Override
+    public void onOpened(Connection connection) {
+        if (connection.getEndPoint() instanceof SocketChannelEndPoint socket
+                && socket.getRemoteSocketAddress() instanceof InetSocketAddress client) {
+            add(socket, client.getAddress()).ifPresent(EndPoint::close);
+        }
+    }
+
+    @Override
+    public void onClosed(Connection connection) {
+        remove(connection.getEndPoint());
+    }
+
+    /** Returns the connection that has to make room. */
+    private synchronized Optional<EndPoint> add(EndPoint socket, InetAddress client) {
+        if (!socket.isOpen()) {
+            return Optional.empty();
+        }
+        open.put(socket, client);
+        countByClient.merge(client, 1, Integer::sum);
+        if (open.size() <= connectionsMax) {
+            return Optional.empty();
+        }
+        var most =
+                countByClient.values().stream().mapToInt(count -> count).max().orElse(0);
+        var evicted = open.entrySet().stream()
+                .filter(entry -> countByClient.getOrDefault(entry.getValue(), 0) == most)
+                .map(Map.Entry::getKey)
+                .findFirst();
+        evicted.ifPresent(this::remove);
+        return evicted;
+    }
+
+    private synchronized void remove(EndPoint socket) {
+        var client = open.remove(socket);
+        if (client != null) {
+            countByClient.computeIfPresent(client, (same, count) -> count == 1 ? null : count - 1);
+        }
+    }
+}

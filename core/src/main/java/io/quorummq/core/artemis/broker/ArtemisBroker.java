@@ -176,6 +176,11 @@ public final class ArtemisBroker implements Broker {
     }
 
     @Override
+    public boolean isCaseInsensitive(QueueRecord queue) {
+        return queue.governed() && lookup.isCreatedByApi(queue.name()) && lookup.isOnlySpelling(queue.name());
+    }
+
+    @Override
     public Optional<String> inTheWay(QueueName name) {
         return lookup.inTheWay(name);
     }

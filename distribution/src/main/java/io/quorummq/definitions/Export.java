@@ -85,7 +85,10 @@ public final class Export {
     private void addUser(Credential user, boolean hasSecrets) {
         var members = new HashMap<String, @Nullable Object>();
         members.put("secretId", user.secretId());
-        members.put("roles", UserImport.rolesOf(user));
+        // A user who was never given roles has none in the file, so that an import does not grant all permissions for
+        // good.
+        var roles = user.roles();
+        members.put("roles", roles == null ? null : List.copyOf(roles));
         if (hasSecrets) {
             members.put("secretKey", user.secretKey());
             members.put("olderKey", user.olderKey());

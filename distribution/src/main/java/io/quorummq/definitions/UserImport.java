@@ -32,8 +32,8 @@ final class UserImport {
         users.list().forEach(user -> present.put(user.secretId(), user));
     }
 
-    /** Who was never given roles may do everything, and is to keep that in a cluster that has them. */
-    static List<String> rolesOf(Credential user) {
+    /** A user who was never given roles has the same permissions as an administrator. */
+    private static List<String> rolesOf(Credential user) {
         var roles = user.roles();
         return roles == null ? UNLIMITED : List.copyOf(roles);
     }
@@ -77,6 +77,7 @@ final class UserImport {
         plan.add(
                 Turn.NEW_USERS,
                 "create " + user
+                        + (wanted.roles() == null && storesRoles(wanted) ? " without roles or permissions" : "")
                         + (user.has("secretKey") ? "" : " with a new key: see 'quorummq credential list --keys'"),
                 () -> {
                     users.add(first);

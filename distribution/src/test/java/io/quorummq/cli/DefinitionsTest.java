@@ -86,6 +86,24 @@ final class DefinitionsTest {
         }
     }
 
+    @Test
+    void aUserWhoWasNeverGivenRolesDoesNotBecomeAnAdministrator(@TempDir Path directory) throws IOException {
+        shell.out("credential add early");
+        var exported = shell.out("definitions export");
+
+        try (var secured = new TestNode(directory, xml -> xml.replace("</core>", PERMISSIONS))) {
+            var to = new Shell(secured);
+            var changes = to.reading(exported).out("definitions import -");
+
+            assertThat(to.out("credential list").lines().filter(line -> line.startsWith("early")))
+                    .singleElement()
+                    .asString()
+                    .doesNotContain("quorummq-admin");
+            assertThat(changes).contains("create user early without roles or permissions");
+            assertThat(to.reading(exported).out("definitions import -")).isEqualTo("nothing to change");
+        }
+    }
+
     private static void setUp(Shell shell) {
         """
         queue create parked

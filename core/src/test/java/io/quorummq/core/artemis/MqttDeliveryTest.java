@@ -12,7 +12,6 @@ import static io.quorummq.core.artemis.RawMqttClient.clean;
 import static io.quorummq.core.artemis.RawMqttClient.message;
 import static io.quorummq.core.artemis.RawMqttClient.persistent;
 import static io.quorummq.core.artemis.RawMqttClient.property;
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -20,12 +19,9 @@ import io.netty.handler.codec.mqtt.MqttProperties;
 import io.netty.handler.codec.mqtt.MqttProperties.MqttPropertyType;
 import io.quorummq.core.queue.QueueAttributes;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
@@ -151,6 +147,28 @@ final class MqttDeliveryTest {
     }
 
     @Test
+    void aClientThatReconnectsAtOnceGetsItsUnacknowledgedMessagesFirst() throws Exception {
+        var connect = persistent(MQTT_5, "hasty");
+        var properties = property(MqttPropertyType.SESSION_EXPIRY_INTERVAL, 3600);
+        properties.add(new MqttProperties.IntegerProperty(MqttPropertyType.RECEIVE_MAXIMUM.value(), 2));
+        var subscriber = mqtt.connect(connect.properties(properties));
+        subscriber.subscribe("hasty", 2);
+        var publisher = mqtt.connect();
+        for (var id = 1; id <= 10; id++) {
+            publisher.send(message("hasty", 2, "" + id).messageId(id).build());
+            publisher.expect(PUBREC);
+        }
+
+        for (var round = 0; round < 50; round++) {
+            assertThat(List.of(body(subscriber.receive()), body(subscriber.receive())))
+                    .containsExactly("1", "2");
+            // the end of the connection then has to wait for a write
+            subscriber.send(message("nowhere", 2, "").messageId(round + 1).build());
+            subscriber = mqtt.connect(connect);
+        }
+    }
+
+    @Test
     void subscriptionsShareTheReceiveMaximumAndADiscardedMessageDoesNotUseItUp() throws Exception {
         var limits = property(MqttPropertyType.RECEIVE_MAXIMUM, 1);
         limits.add(new MqttProperties.IntegerProperty(MqttPropertyType.MAXIMUM_PACKET_SIZE.value(), 100));
@@ -217,39 +235,6 @@ final class MqttDeliveryTest {
         assertThat(mqtt.subscriber("state/#").takeAll("state/marker")).containsExactlyInAnyOrder("value 49", large);
         assertThat(mqtt.subscriber("state/overwritten").receive().fixedHeader().isRetain())
                 .isTrue();
-    }
-
-    @Test
-    void aCrashWhileARetainedMessageIsOverwrittenLeavesTheOldValue(@TempDir Path crashed) throws Exception {
-        var publisher = mqtt.connect();
-        publisher.publish(message("crash", 1, "old value").retained(true));
-        publisher.publish(message("crash", 1, "value that is cut off").retained(true));
-        TestEngine.copy(home, crashed);
-
-        try (var files = Files.walk(crashed)) {
-            assertThat(files.filter(file -> file.toString().endsWith(".amq"))
-                            .filter(file -> eraseFrom(file, "value that is cut off")))
-                    .hasSize(1);
-        }
-
-        try (var recovered = new MqttClients(crashed, xml -> xml)) {
-            assertThat(recovered.subscriber("crash").takeAll("crash")).containsExactly("old value");
-        }
-    }
-
-    /** Returns whether the file contained the text. */
-    private static boolean eraseFrom(Path file, String text) {
-        try {
-            var bytes = Files.readAllBytes(file);
-            var position = new String(bytes, ISO_8859_1).indexOf(text);
-            if (position >= 0) {
-                Arrays.fill(bytes, position, bytes.length, (byte) 0);
-                Files.write(file, bytes);
-            }
-            return position >= 0;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     @Test

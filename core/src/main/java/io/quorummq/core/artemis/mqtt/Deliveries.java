@@ -10,6 +10,7 @@ import java.util.ArrayDeque;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.activemq.artemis.api.core.ActiveMQIllegalStateException;
 import org.apache.activemq.artemis.core.persistence.StorageManager;
@@ -48,8 +49,10 @@ final class Deliveries extends MQTTSessionCallback {
     /** Packets that exceed the receive maximum, because several queues found room for one more at the same time. */
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
 
+    /** The number of reasons to send nothing. The first is that the connection has not started. */
+    private final AtomicInteger pauses = new AtomicInteger(1);
+
     private volatile boolean hasWaiting;
-    private volatile boolean isPaused = true;
     private OutgoingPackets.@Nullable Delivery encoding;
 
     Deliveries(
@@ -67,18 +70,18 @@ final class Deliveries extends MQTTSessionCallback {
         this.defaultInFlightMax = protocol.getDefaultMaximumInFlightPublishMessages();
     }
 
-    /** Follows CONNACK. */
+    /** Follows CONNACK. The messages of the previous connection return to their queues when its writes are durable. */
     void start() {
         session.outgoing().released().forEach(this::sendRelease);
-        resume();
+        writer.afterWrites(this::resume);
     }
 
     void pause() {
-        isPaused = true;
+        pauses.incrementAndGet();
     }
 
     void resume() {
-        isPaused = false;
+        pauses.decrementAndGet();
         promptStarved();
     }
 
@@ -93,7 +96,7 @@ final class Deliveries extends MQTTSessionCallback {
     }
 
     private boolean hasRoom(@Nullable MessageReference ref) {
-        return !isPaused
+        return pauses.get() == 0
                 && !hasWaiting
                 && unsentBytes.get() < UNSENT_BYTES_MAX
                 && (ref == null || !ref.isDurable() || session.outgoing().inFlight() < inFlightMax());
@@ -233,7 +236,7 @@ final class Deliveries extends MQTTSessionCallback {
 
     /** Called after the consumers have been closed. */
     synchronized void discardWaiting() {
-        isPaused = true;
+        pause();
         waiting.forEach(unsent -> unsent.packet().release());
         waiting.clear();
         starved.clear();

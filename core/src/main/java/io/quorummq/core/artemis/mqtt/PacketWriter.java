@@ -112,13 +112,20 @@ final class PacketWriter {
 
     /** Closes the connection after the pending acknowledgements have been sent and this time has passed. */
     void disconnect(byte reasonCode, @Nullable String reason, Duration linger) {
+        afterWrites(() -> {
+            sendDisconnect(reasonCode, reason);
+            if (channel.isActive()) {
+                Unattended.after(channel.eventLoop(), linger, this::close);
+            }
+        });
+    }
+
+    /** If a write has failed, the connection is closed instead. */
+    void afterWrites(Runnable step) {
         writes.executeOnCompletion(new IOCallback() {
             @Override
             public void done() {
-                sendDisconnect(reasonCode, reason);
-                if (channel.isActive()) {
-                    Unattended.after(channel.eventLoop(), linger, PacketWriter.this::close);
-                }
+                step.run();
             }
 
             @Override

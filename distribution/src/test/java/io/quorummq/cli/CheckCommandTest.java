@@ -84,7 +84,11 @@ final class CheckCommandTest {
         var before = contents(old);
         assertThat(run("check", old.toString())).as(out.toString()).isZero();
         assertThat(out.toString())
-                .contains("line 12: <journal-type>", "login.config line 6: GuestLoginModule", "create --from")
+                .contains(
+                        "line 12: <journal-type>",
+                        "without HORNETQ",
+                        "login.config line 6: GuestLoginModule",
+                        "create --from")
                 .doesNotContain("LDAP");
 
         var cluster = directory.resolve("new");

@@ -8,19 +8,27 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorummq.config.ArtemisInstance;
 import io.quorummq.config.Home;
 import io.quorummq.config.Port;
+import io.quorummq.node.Node;
 import io.quorummq.queues.TestNode;
 import io.quorummq.system.TestKeyStore;
 import jakarta.jms.JMSContext;
 import jakarta.jms.JMSRuntimeException;
 import jakarta.jms.JMSSecurityRuntimeException;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.apache.logging.log4j.Level;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.core.Logger;
+import org.apache.logging.log4j.core.appender.WriterAppender;
 import org.apache.qpid.jms.JmsConnectionFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** A migrated node accepts the same users as Artemis did, with the same permissions and encryption. */
+@Isolated("reads the log")
 final class MigratedNodeTest {
     private static final String PROPERTIES = """
             securityRoles."#".readers.browse=true
@@ -70,12 +78,33 @@ final class MigratedNodeTest {
                     node.home().brokerXml(),
                     Files.readString(node.home().brokerXml())
                             .replace("protocols=AMQP", "sslEnabled=yes;protocols=AMQP"));
-            node.restartAfter(Duration.ZERO);
+            assertThat(warningsOfRestart(node))
+                    .contains(
+                            node.home().etc().resolve("broker.properties") + " is ignored",
+                            "sslEnabled is 'yes'",
+                            "login.config cannot be parsed");
 
             try (var reader = connect(plain, "reader", "readerSecret")) {
                 assertThat(reader.createConsumer(reader.createQueue("orders")).receiveBody(String.class, 30_000))
                         .isEqualTo("first");
             }
+        }
+    }
+
+    private static String warningsOfRestart(TestNode node) {
+        var text = new StringWriter();
+        var appender =
+                WriterAppender.newBuilder().setName("restart").setTarget(text).build();
+        var logger = (Logger) LogManager.getLogger(Node.class);
+        appender.start();
+        logger.addAppender(appender);
+        logger.setLevel(Level.WARN);
+        try {
+            node.restartAfter(Duration.ZERO);
+            return text.toString();
+        } finally {
+            logger.removeAppender(appender);
+            logger.setLevel(null);
         }
     }
 

@@ -123,6 +123,7 @@ final class MigrationCheckTest {
             acceptorConfigurations.a.params.port=amqp           | fault       | 'amqp' is not a port
             acceptorConfigurations.a.params.protocols=MQTT5     | fault       | protocol MQTT5 is not here
             acceptorConfigurations.b.params.port=5673           | fault       | factoryClassName is missing
+            addressSettings.a.maxDeliveryAttempts="5"           | warning     | the quotes are part of the value
             persistenceEnabled=false                            | passed over | on the disks of a majority
             journalBufferTimeout_NIO=100                        | passed over | replicated log
             HAPolicyConfiguration=SHARED_STORE_PRIMARY          | passed over | replicate and take over

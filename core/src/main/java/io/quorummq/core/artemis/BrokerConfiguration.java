@@ -42,7 +42,7 @@ public final class BrokerConfiguration {
     private final Path home;
     private final Configuration artemis;
     private final List<PluginSettings> ours;
-    private final List<String> warnings;
+    private final List<String> ignoredProtocols;
     private final List<Finding> propertyFindings;
 
     private BrokerConfiguration(
@@ -51,14 +51,14 @@ public final class BrokerConfiguration {
             Path home,
             Configuration artemis,
             List<PluginSettings> ours,
-            List<String> warnings,
+            List<String> ignoredProtocols,
             List<Finding> propertyFindings) {
         this.xml = xml;
         this.properties = properties;
         this.home = home;
         this.artemis = artemis;
         this.ours = List.copyOf(ours);
-        this.warnings = List.copyOf(warnings);
+        this.ignoredProtocols = List.copyOf(ignoredProtocols);
         this.propertyFindings = List.copyOf(propertyFindings);
     }
 
@@ -105,17 +105,11 @@ public final class BrokerConfiguration {
         settle(artemis, home);
         new KeyStorePlaces(home).settle(artemis);
         UsualSettings.after(artemis);
-        var warnings = new ArrayList<>(AcceptorProtocols.ofThisInstallation().settle(artemis));
-        if (!xml.passedOver().isEmpty()) {
-            warnings.add("passed over, as 'quorummq check' explains: "
-                    + xml.passedOver().stream()
-                            .map(note -> note.element().getTagName())
-                            .collect(Collectors.joining(", ")));
-        }
+        var ignoredProtocols = AcceptorProtocols.ofThisInstallation().settle(artemis);
         if (ours.isEmpty()) {
             AcceptorPlaces.ofThisProcess().applyTo(artemis);
         }
-        return new BrokerConfiguration(xml, properties, home, artemis, ours, warnings, propertyFindings);
+        return new BrokerConfiguration(xml, properties, home, artemis, ours, ignoredProtocols, propertyFindings);
     }
 
     /** One at a time: even to read them changes the elements, which remember where one was. */
@@ -179,7 +173,19 @@ public final class BrokerConfiguration {
 
     /** What an operator should know of the file, although it can be used. */
     public List<String> warnings() {
+        var warnings = new ArrayList<>(ignoredProtocols);
+        if (!xml.passedOver().isEmpty()) {
+            warnings.add("passed over, as 'quorummq check' explains: "
+                    + xml.passedOver().stream()
+                            .map(note -> note.element().getTagName())
+                            .collect(Collectors.joining(", ")));
+        }
         return warnings;
+    }
+
+    /** Describes the protocols that acceptors name but do not serve. */
+    public List<String> ignoredProtocols() {
+        return ignoredProtocols;
     }
 
     /** The settings that have no effect or do not work as written. Opens the key stores of the acceptors. */

@@ -69,7 +69,10 @@ public final class HomeCheck {
         if (broker != null) {
             broker.notes().forEach(note -> report.add(Finding.ignored(note)));
             configuration = broker.remainder();
-            configuration.ifPresent(usable -> report.addAll(usable.findings()));
+            configuration.ifPresent(usable -> {
+                usable.ignoredProtocols().forEach(note -> report.add(Finding.ignored(usable.file() + ": " + note)));
+                report.addAll(usable.findings());
+            });
         }
         if (users != null) {
             report.addAll(users.findings(

@@ -143,6 +143,9 @@ public final class BrokerProperties {
                     && !PERMISSION_VALUE.matcher(entry.value()).matches()) {
                 findings.add(Finding.mistake(
                         describe(entry, "'" + entry.value() + "' is read as false; allowed: true or false")));
+            } else if (entry.value().matches("\"[^\"]*\"")) {
+                findings.add(Finding.warning(
+                        describe(entry, "the quotes are part of the value, and a quoted number is read as 0")));
             }
         }
         var applied = applied();

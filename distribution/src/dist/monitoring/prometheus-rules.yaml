@@ -51,7 +51,7 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: 'The disk of {{ $labels.instance }} is below min-disk-free'
+          summary: 'The disk of {{ $labels.instance }} has reached min-disk-free or max-disk-usage'
           description: 'It refuses senders while it leads. Make room; it recovers by itself.'
       - alert: QuorumMQMemoryAlarm
         expr: max_over_time(quorummq_memory_alarm[1m]) > 0

@@ -8,6 +8,7 @@ import io.quorummq.core.artemis.configuration.BrokerXml;
 import io.quorummq.core.artemis.configuration.Finding;
 import io.quorummq.core.artemis.configuration.SecurityReview;
 import io.quorummq.core.artemis.security.Permissions;
+import io.quorummq.core.artemis.storage.DiskLimit;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -252,6 +253,11 @@ public final class BrokerConfiguration {
     /** Below this many free bytes on the disk sends are refused, whatever share of the disk the file allows. */
     public long minDiskFreeBytes() {
         return artemis.getMinDiskFree() > 0 ? artemis.getMinDiskFree() : UsualSettings.MIN_DISK_FREE_BYTES;
+    }
+
+    /** The free space below which sends are rejected on a disk of this size, including the share of {@code max-disk-usage}. */
+    public long requiredFreeBytes(long diskBytes) {
+        return Math.max(minDiskFreeBytes(), DiskLimit.of(artemis).requiredFreeBytes(diskBytes));
     }
 
     /** The size of every file of the message journal, in bytes. */

@@ -69,6 +69,7 @@ final class ArtemisFileTest {
 
         assertThat(all.minDiskFreeBytes()).isEqualTo(256L << 20);
         assertThat(all.artemis().getMinDiskFree()).isEqualTo(256L << 20);
+        assertThat(all.requiredFreeBytes(100L << 30)).isEqualTo(256L << 20);
         assertThat(all.artemis().getAddressSettings())
                 .extractingByKey("#")
                 .extracting(AddressSettings::getDiskFullMessagePolicy)
@@ -82,6 +83,8 @@ final class ArtemisFileTest {
 
         assertThat(all.artemis().getMinDiskFree()).isEqualTo(-1);
         assertThat(all.artemis().getMaxDiskUsage()).isEqualTo(80);
+        assertThat(all.requiredFreeBytes(100L << 30)).isEqualTo(20L << 30);
+        assertThat(all.requiredFreeBytes(1L << 30)).isEqualTo(256L << 20);
         assertThat(all.minDiskFreeBytes()).isEqualTo(256L << 20);
     }
 

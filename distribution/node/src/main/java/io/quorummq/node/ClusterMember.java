@@ -119,7 +119,7 @@ final class ClusterMember implements AutoCloseable {
                 this::broker,
                 peers,
                 threads);
-        disk = new DiskWatch(shard, port, address(), home.data(), configuration.minDiskFreeBytes(), Halt.process());
+        disk = new DiskWatch(shard, port, address(), home.data(), configuration, Halt.process());
         var files = new ClusterFiles(shard.state()::store);
         level = new ClusterLevel(files, ClusterLevel.OWN);
         credentials = new ClusterCredentials(files, new DurableFile(home.credentials()));

@@ -3,6 +3,7 @@ package io.quorummq.node;
 
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.quorummq.core.artemis.BrokerConfiguration;
 import io.quorummq.core.thread.DaemonThreads;
 import io.quorummq.core.thread.Unattended;
 import io.quorummq.replication.consensus.Halt;
@@ -46,6 +47,7 @@ final class DiskWatch implements DiskGuard.Actions, AutoCloseable {
     private final Shard shard;
     private final PeerPort port;
     private final NodeAddress address;
+    private final BrokerConfiguration configuration;
     private final Halt process;
     private final LongSupplier freeBytes;
     private final LongSupplier sizeBytes;
@@ -56,14 +58,21 @@ final class DiskWatch implements DiskGuard.Actions, AutoCloseable {
     private volatile Optional<String> trouble = Optional.empty();
     private @Nullable StandalonePort standalone;
 
-    /** @param minFreeBytes below this sends are refused; below half of it this node takes no part */
-    DiskWatch(Shard shard, PeerPort port, NodeAddress address, Path data, long minFreeBytes, Halt process) {
+    /** @param configuration has the disk limit; below half of its {@code min-disk-free} this node takes no part */
+    DiskWatch(
+            Shard shard,
+            PeerPort port,
+            NodeAddress address,
+            Path data,
+            BrokerConfiguration configuration,
+            Halt process) {
         this.shard = shard;
         this.process = process;
         this.port = port;
         this.address = address;
+        this.configuration = configuration;
+        minFreeBytes = configuration.minDiskFreeBytes();
         var reserve = minFreeBytes / RESERVE_SHARE;
-        this.minFreeBytes = minFreeBytes;
         freeBytes = () -> data.toFile().getUsableSpace();
         sizeBytes = () -> data.toFile().getTotalSpace();
         guard = new DiskGuard(
@@ -85,8 +94,8 @@ final class DiskWatch implements DiskGuard.Actions, AutoCloseable {
         Gauge.builder("quorummq.disk.size.bytes", sizeBytes::getAsLong)
                 .description("size of the file system of data/")
                 .register(registry);
-        Gauge.builder("quorummq.disk.min.free.bytes", () -> minFreeBytes)
-                .description("min-disk-free: with less room senders are refused")
+        Gauge.builder("quorummq.disk.min.free.bytes", () -> configuration.requiredFreeBytes(sizeBytes.getAsLong()))
+                .description("free space below which producers are rejected, from min-disk-free or max-disk-usage")
                 .register(registry);
     }
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.rewind;
 
+import io.quorummq.core.artemis.storage.DiskLimit;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -14,7 +15,6 @@ import org.slf4j.LoggerFactory;
 /** Gives up the oldest of what all queues keep where it takes too much of the disk, before a sender would be refused for it. */
 final class RewindDisk {
     private static final Logger LOG = LoggerFactory.getLogger(RewindDisk.class);
-    private static final double PERCENT = 100.0;
 
     private final Configuration configuration;
     private final long bytesMax;
@@ -64,10 +64,7 @@ final class RewindDisk {
         if (paging.getDiskTotalSpace() <= 0) {
             return 0; // nobody has looked yet
         }
-        var share = configuration.getMaxDiskUsage();
-        var limit = configuration.getMinDiskFree() > 0
-                ? configuration.getMinDiskFree()
-                : share > 0 ? (long) (paging.getDiskTotalSpace() * (PERCENT - share) / PERCENT) : 0;
+        var limit = DiskLimit.of(configuration).requiredFreeBytes(paging.getDiskTotalSpace());
         return limit + limit / 2 - usable;
     }
 }

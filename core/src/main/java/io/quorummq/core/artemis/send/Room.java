@@ -3,6 +3,7 @@ package io.quorummq.core.artemis.send;
 
 import io.quorummq.core.CmqError;
 import io.quorummq.core.artemis.queue.GateQueue;
+import io.quorummq.core.artemis.storage.DiskLimit;
 import io.quorummq.core.message.NewMessage;
 import io.quorummq.core.queue.SendRules;
 import io.quorummq.core.tenant.Traffic;
@@ -67,7 +68,9 @@ public final class Room {
         var paging = server.getPagingManager();
         if (paging.isDiskFull()) {
             throw CmqError.SEND_FAILED.because(
-                    "free disk", paging.getDiskUsableSpace() + " bytes", "more than min-disk-free of broker.xml");
+                    "free disk",
+                    paging.getDiskUsableSpace() + " bytes",
+                    "more than " + DiskLimit.of(server.getConfiguration()).description());
         }
     }
 }

@@ -9,6 +9,7 @@ import io.quorummq.core.artemis.message.MessageMapper;
 import io.quorummq.core.artemis.part.InternalQueues;
 import io.quorummq.core.artemis.queue.GateQueue;
 import io.quorummq.core.artemis.queue.GateQueues;
+import io.quorummq.core.artemis.storage.DiskLimit;
 import io.quorummq.core.queue.QueueRecord;
 import io.quorummq.core.queue.SendRules;
 import io.quorummq.core.thread.OffsetClock;
@@ -127,8 +128,8 @@ public final class SenderRules implements ActiveMQServerMessagePlugin {
     private void refuseWhenDiskIsFull(SimpleString address) throws ActiveMQException {
         var paging = server.getPagingManager();
         if (paging.isDiskFull()) {
-            throw new Refusal("the disk is full: " + paging.getDiskUsableSpace()
-                    + " bytes are free, fewer than min-disk-free of broker.xml; message to " + address + " refused");
+            throw new Refusal("the disk is full: " + paging.getDiskUsableSpace() + " bytes are free, fewer than "
+                    + DiskLimit.of(server.getConfiguration()).description() + "; message to " + address + " refused");
         }
     }
 

@@ -1,0 +1,32 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.storage;
+
+import org.apache.activemq.artemis.core.config.Configuration;
+
+/**
+ * The disk limit at which the engine rejects producers. As in Artemis, {@code min-disk-free} takes precedence over {@code
+ * max-disk-usage}.
+ *
+ * @param minFreeBytes -1 if not set
+ * @param maxUsagePercent -1 if not set
+ */
+public record DiskLimit(long minFreeBytes, int maxUsagePercent) {
+    private static final double PERCENT = 100.0;
+
+    public static DiskLimit of(Configuration configuration) {
+        return new DiskLimit(configuration.getMinDiskFree(), configuration.getMaxDiskUsage());
+    }
+
+    /** The free space that a disk of this size must keep; 0 without a limit. */
+    public long requiredFreeBytes(long diskBytes) {
+        if (minFreeBytes >= 0) {
+            return minFreeBytes;
+        }
+        return maxUsagePercent >= 0 ? (long) (diskBytes * (PERCENT - maxUsagePercent) / PERCENT) : 0;
+    }
+
+    /** Names the setting in an error message, after "more than" or "fewer than". */
+    public String description() {
+        return minFreeBytes >= 0 ? "min-disk-free of broker.xml" : "max-disk-usage of broker.xml leaves free";
+    }
+}

@@ -96,6 +96,9 @@
         <property key="port" value="${quorummq.cmq.port:8080}"/>
         <!-- Where topics may push to beside public addresses, as 10.20.0.0/16, 192.168.1.7 -->
         <property key="push-allowed-networks" value="${quorummq.push.allowed.networks:}"/>
+        <!-- An outbound proxy for pushes, as http://proxy.example:3128, and the networks that are reached without it -->
+        <property key="push-proxy" value="${quorummq.push.proxy:}"/>
+        <property key="push-proxy-bypass-networks" value="${quorummq.push.proxy.bypass.networks:}"/>
       </broker-plugin>
       <!-- Health and metrics, without a login: keep it on loopback or behind a firewall.
            The console is here too; off loopback it needs https-port and a PKCS12 key store. -->

@@ -14,6 +14,10 @@ public final class CmqBridge extends PluginSettings {
                 "port",
                 "${quorummq.cmq.port:8080}",
                 "push-allowed-networks",
-                "${quorummq.push.allowed.networks:}");
+                "${quorummq.push.allowed.networks:}",
+                "push-proxy",
+                "${quorummq.push.proxy:}",
+                "push-proxy-bypass-networks",
+                "${quorummq.push.proxy.bypass.networks:}");
     }
 }

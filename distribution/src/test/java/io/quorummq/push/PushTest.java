@@ -85,6 +85,25 @@ final class PushTest {
     }
 
     @Test
+    void aThrottledMessageIsPostedAfterThePauseAsTheSameAttempt() throws Exception {
+        var isFirst = new AtomicBoolean(true);
+        try (var endpoint = new TestEndpoint(() -> isFirst.getAndSet(false) ? 429 : 200)) {
+            endpoint.responseHeaders.put("Retry-After", "2");
+            subscribe("throttled", "hook", endpoint, Map.of("signatureKey", "whsec_bXkta2V5", "ordered", "1"));
+
+            var id = publish("throttled", "later", Map.of());
+
+            await().atMost(Duration.ofSeconds(30)).until(() -> endpoint.posts.size() == 2);
+            assertThat(secondsBetween(endpoint, 0)).isGreaterThan(1.9);
+            var post = endpoint.posts.get(1);
+            assertThat(post.header("x-cmq-request-id")).isEqualTo(id + "-1");
+            var signed = id + "." + post.header("webhook-timestamp") + "." + post.body();
+            assertThat(post.header("webhook-signature")).isEqualTo("v1," + hmac("my-key", signed));
+            await().until(() -> waiting("throttled", "hook") == 0);
+        }
+    }
+
+    @Test
     void deadEndpointsDelayNoOther() throws Exception {
         var over = new CountDownLatch(1);
         try (var silent = new TestEndpoint(() -> {

@@ -11,6 +11,8 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -30,6 +32,7 @@ public final class TestEndpoint implements AutoCloseable {
     }
 
     public final List<Post> posts = new CopyOnWriteArrayList<>();
+    final Map<String, String> responseHeaders = new ConcurrentHashMap<>();
 
     private final ExecutorService threads = Executors.newCachedThreadPool(new DaemonThreads("endpoint"));
     private final HttpServer server;
@@ -45,6 +48,7 @@ public final class TestEndpoint implements AutoCloseable {
     private void answer(HttpExchange exchange, IntSupplier status) throws IOException {
         var body = exchange.getRequestBody().readAllBytes();
         posts.add(new Post(exchange.getRequestHeaders(), body, System.nanoTime()));
+        responseHeaders.forEach(exchange.getResponseHeaders()::set);
         exchange.sendResponseHeaders(status.getAsInt(), -1);
         exchange.close();
     }

@@ -7,7 +7,7 @@ import io.quorummq.core.PluginProperties;
 import io.quorummq.core.memory.MemoryBudget;
 import io.quorummq.core.memory.MemoryBudget.Share;
 import io.quorummq.rest.CmqBridge;
-import io.quorummq.rest.push.Networks;
+import io.quorummq.rest.push.PushSettings;
 import io.quorummq.rest.request.RequestSettings;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -34,7 +34,7 @@ import java.util.OptionalInt;
  * @param timestampWindow how far a request's Timestamp may be from our clock
  * @param gatewayErrors whether refusals look as behind Tencent's API gateway: code 4000, the real one in the text
  * @param requests what does not depend on HTTP
- * @param pushAllowedNetworks where subscriptions may have messages posted to, beside public addresses
+ * @param push how requests to the endpoints of subscriptions leave the node
  * @param limits CMQ's bounds
  */
 public record RestSettings(
@@ -53,7 +53,7 @@ public record RestSettings(
         Duration timestampWindow,
         boolean gatewayErrors,
         RequestSettings requests,
-        Networks pushAllowedNetworks,
+        PushSettings push,
         Limits limits) {
     /** The measured heap for a waiting receive and its connection. An idle connection takes a third of this. */
     private static final int LONG_POLL_BYTES = 14_000;
@@ -105,7 +105,7 @@ public record RestSettings(
                         read.integer("max-long-polls", longPolls, 1, 1_000_000),
                         read.integer("max-waiting-requests", Math.max(1, longPolls / 2), 1, 1_000_000),
                         read.seconds("leader-wait-seconds", Duration.ofSeconds(8), 0, 30)),
-                pushAllowedNetworks(read),
+                PushSettings.of(read),
                 new Limits(
                         read.integer("max-queues", defaults.queues(), 1, 100_000),
                         defaults.batchMessages(),
@@ -120,17 +120,6 @@ public record RestSettings(
                         read.isTrue("strict-names", defaults.strictNames())));
         read.refuseUnknown();
         return settings;
-    }
-
-    private static Networks pushAllowedNetworks(PluginProperties read) {
-        var key = "push-allowed-networks";
-        var networks = read.list(key);
-        try {
-            return new Networks(networks);
-        } catch (IllegalArgumentException e) {
-            var allowed = "addresses and networks such as 192.168.1.7, 10.0.0.0/8, fd00::/8";
-            throw new ConfigurationException(read.refusal(key, String.join(",", networks), allowed), e);
-        }
     }
 
     /** The plain port, the TLS port if given, and the list of further ones. */

@@ -5,37 +5,34 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.quorummq.core.thread.DaemonThreads;
-import io.quorummq.core.thread.Unattended;
 import java.net.InetAddress;
 import java.net.URI;
-import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.eclipse.jetty.client.BytesRequestContent;
-import org.eclipse.jetty.client.ContinueProtocolHandler;
 import org.eclipse.jetty.client.HttpClient;
-import org.eclipse.jetty.client.ProcessingProtocolHandler;
-import org.eclipse.jetty.client.Response;
-import org.eclipse.jetty.client.Result;
 import org.eclipse.jetty.client.transport.HttpClientTransportOverHTTP;
 import org.eclipse.jetty.http.HttpCookieStore;
 import org.eclipse.jetty.http.HttpField;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.io.ClientConnector;
+import org.eclipse.jetty.io.Transport;
 import org.eclipse.jetty.util.SocketAddressResolver;
+import org.eclipse.jetty.util.URIUtil;
 import org.eclipse.jetty.util.thread.QueuedThreadPool;
 import org.eclipse.jetty.util.thread.ScheduledExecutorScheduler;
 
-/** Posts to endpoints that nobody vouches for. The status alone counts of an answer; no thread waits for one. */
+/** Posts to endpoints that nobody vouches for. No thread waits for a response. */
 final class PushClient implements AutoCloseable {
     /** As CMQ's pushes call themselves. */
     private static final String AGENT = "Qcloud Notification Service Agent";
 
-    private static final int ANSWER_BYTES_MAX = 64 << 10;
     private static final int ANSWER_HEADER_BYTES_MAX = 16 << 10;
     private static final int THREADS = 8;
     private static final int LOOK_UP_THREADS = 32;
@@ -47,6 +44,8 @@ final class PushClient implements AutoCloseable {
     private static final Duration DESTINATION_REST = Duration.ofMinutes(5);
 
     private final HttpClient http;
+    private final Transport transport;
+    private final InstantSource clock;
     /** A name that is not answered for holds its thread, which no other work then waits for. */
     private final ThreadPoolExecutor lookUps = new ThreadPoolExecutor(
             LOOK_UP_THREADS,
@@ -57,12 +56,24 @@ final class PushClient implements AutoCloseable {
             new DaemonThreads("push-names"));
 
     /**
-     * A started client.
+     * Starts a client.
      *
      * @param connections how many one subscription has at most
      * @param own is an address of the cluster's nodes
+     * @param clock the wall clock
      */
-    PushClient(int connections, Networks allowed, Predicate<InetAddress> own) {
+    PushClient(int connections, PushSettings settings, Predicate<InetAddress> own, InstantSource clock) {
+        this(connections, settings, own, clock, UnaryOperator.identity());
+    }
+
+    /** @param resolver given the resolver of the system, returns the one to use */
+    PushClient(
+            int connections,
+            PushSettings settings,
+            Predicate<InetAddress> own,
+            InstantSource clock,
+            UnaryOperator<SocketAddressResolver> resolver) {
+        this.clock = clock;
         lookUps.allowCoreThreadTimeOut(true);
         var connector = new ClientConnector();
         connector.setSelectors(1);
@@ -73,8 +84,11 @@ final class PushClient implements AutoCloseable {
         http.setExecutor(threads);
         var timer = new ScheduledExecutorScheduler("push-timer", true);
         http.setScheduler(timer);
-        http.setSocketAddressResolver(
-                new EndpointGuard(new SocketAddressResolver.Async(lookUps, timer, LOOK_UP.toMillis()), allowed, own));
+        var names = resolver.apply(new SocketAddressResolver.Async(lookUps, timer, LOOK_UP.toMillis()));
+        http.setSocketAddressResolver(new EndpointGuard(names, settings.allowedNetworks(), own));
+        transport = settings.proxy()
+                .<Transport>map(proxy -> new ProxyTransport(proxy, names, threads))
+                .orElse(Transport.TCP_IP);
         http.setMaxConnectionsPerDestination(connections);
         http.setMaxRequestsQueuedPerDestination(connections);
         http.setMaxResponseHeadersSize(ANSWER_HEADER_BYTES_MAX);
@@ -90,32 +104,32 @@ final class PushClient implements AutoCloseable {
             throw new IllegalStateException("the HTTP client for pushes did not start", e);
         }
         http.getContentDecoderFactories().clear();
-        // no logins; what comes before the answer is no answer
+        // Authentication challenges and upgrades are not handled.
         http.getProtocolHandlers().clear();
-        http.getProtocolHandlers().put(new ContinueProtocolHandler());
-        http.getProtocolHandlers().put(new ProcessingProtocolHandler());
+        http.getProtocolHandlers().put(new PushExchange.InterimResponseHandler());
     }
 
     /**
-     * Posts a message. The stage fails when there is no answer within this time.
+     * Posts a message. The stage fails if there is no response within the timeout, which includes name resolution and connecting.
      *
      * @param line whose requests share connections, and wait for no others
-     * @return the status of the answer, whatever its body is
      */
-    CompletableFuture<Integer> post(String line, URI endpoint, PushRequest message, Duration timeout) {
-        var status = new CompletableFuture<Integer>();
+    CompletableFuture<PushResponse> post(String line, URI endpoint, PushRequest message, Duration timeout) {
         try {
-            http.POST(endpoint)
+            var url = PushUrl.of(endpoint);
+            // Jetty takes a host name with an underscore only from the setter.
+            var request = http.POST(url.scheme() + "://host.invalid" + url.pathAndQuery())
+                    .host(url.host())
+                    .port(url.port() < 0 ? URIUtil.getDefaultPortForScheme(url.scheme()) : url.port())
+                    .transport(transport)
                     .tag(line)
-                    .timeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
                     .idleTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
                     .headers(fields -> message.headers().forEach((name, value) -> fields.put(name, octets(value))))
-                    .body(new BytesRequestContent(message.contentType(), message.body()))
-                    .send(new Answer(status));
+                    .body(new BytesRequestContent(message.contentType(), message.body()));
+            return new PushExchange(request, clock).send(http.getScheduler(), timeout);
         } catch (RuntimeException e) {
-            status.completeExceptionally(e);
+            return CompletableFuture.failedFuture(e);
         }
-        return status;
     }
 
     /** Jetty writes each character as one byte. */
@@ -131,42 +145,6 @@ final class PushClient implements AutoCloseable {
             throw new IllegalStateException("the HTTP client for pushes did not stop", e);
         } finally {
             lookUps.shutdownNow();
-        }
-    }
-
-    /** Remembers the status when the headers are there, and throws the body away; from a long one it hangs up. */
-    private static final class Answer implements Response.Listener {
-        private final CompletableFuture<Integer> result;
-        private long bytes;
-        private int status;
-
-        Answer(CompletableFuture<Integer> result) {
-            this.result = result;
-        }
-
-        @Override
-        public void onHeaders(Response response) {
-            status = response.getStatus();
-        }
-
-        @Override
-        public void onContent(Response response, ByteBuffer content) {
-            bytes += content.remaining();
-            content.position(content.limit());
-            if (bytes > ANSWER_BYTES_MAX) {
-                Unattended.logFailure(
-                        response.abort(new IllegalStateException("more than " + ANSWER_BYTES_MAX + " bytes")),
-                        "hanging up on an endpoint");
-            }
-        }
-
-        @Override
-        public void onComplete(Result exchange) {
-            if (status != 0) {
-                result.complete(status);
-            } else {
-                result.completeExceptionally(exchange.getFailure());
-            }
         }
     }
 }

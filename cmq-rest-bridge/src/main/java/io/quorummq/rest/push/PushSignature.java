@@ -3,6 +3,7 @@ package io.quorummq.rest.push;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.quorummq.core.topic.SignatureKey;
 import java.security.GeneralSecurityException;
 import java.time.Instant;
 import java.util.Base64;
@@ -20,7 +21,7 @@ final class PushSignature {
     private PushSignature() {}
 
     /** The headers that sign a message of this id and body, which is sent now. */
-    static Map<String, String> headers(String key, String id, Instant now, byte[] body) {
+    static Map<String, String> headers(SignatureKey key, String id, Instant now, byte[] body) {
         var seconds = Long.toString(now.getEpochSecond());
         return Map.of(
                 "webhook-id", id,
@@ -28,10 +29,10 @@ final class PushSignature {
                 "webhook-signature", "v1," + sign(key, id + "." + seconds + ".", body));
     }
 
-    private static String sign(String key, String head, byte[] body) {
+    private static String sign(SignatureKey key, String head, byte[] body) {
         try {
             var mac = Mac.getInstance(ALGORITHM);
-            mac.init(new SecretKeySpec(key.getBytes(UTF_8), ALGORITHM));
+            mac.init(new SecretKeySpec(key.bytes(), ALGORITHM));
             mac.update(head.getBytes(UTF_8));
             return Base64.getEncoder().encodeToString(mac.doFinal(body));
         } catch (GeneralSecurityException e) {

@@ -11,6 +11,7 @@ import io.quorummq.core.thread.OffsetClock;
 import io.quorummq.core.topic.Target;
 import java.net.InetAddress;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -24,7 +25,7 @@ public final class Pusher implements PushListener, AutoCloseable {
     /** The bodies that are being posted may take one sixteenth of the heap. */
     private static final int HEAP_DIVISOR = 16;
 
-    private final Networks allowed;
+    private final PushSettings settings;
     private final Predicate<InetAddress> own;
     private final InstantSource clock;
     private final RandomGenerator random;
@@ -38,18 +39,17 @@ public final class Pusher implements PushListener, AutoCloseable {
     /**
      * Posts nothing yet.
      *
-     * @param allowed what may be called although it is not public
      * @param own is an address of the cluster's nodes
      * @param registry gets the meters, whose names begin with {@code quorummq.push}
      */
     public Pusher(
-            Networks allowed,
+            PushSettings settings,
             Predicate<InetAddress> own,
             MemoryBudget budget,
             InstantSource clock,
             RandomGenerator random,
             MeterRegistry registry) {
-        this.allowed = allowed;
+        this.settings = settings;
         this.own = own;
         this.memory = new BodyMemory(budget.heapBytes() / HEAP_DIVISOR);
         this.clock = clock;
@@ -69,13 +69,16 @@ public final class Pusher implements PushListener, AutoCloseable {
         meters.gaveUp(isKept);
     }
 
-    private CompletableFuture<Integer> post(
+    private CompletableFuture<PushResponse> post(
             PushQueue queue, Target.OfHttp target, PushMessage message, Duration timeout) {
         var subscription = queue.subscription();
-        // the endpoint compares the signature's time with its own clock
-        var now = clock.instant().minusMillis(OffsetClock.offsetMillis(clock));
-        var request = PushRequest.of(message, subscription, target, queue.topicOwner(), now);
+        var request = PushRequest.of(message, subscription, target, queue.topicOwner(), wallTime());
         return client().post(subscription.id(), target.uri(), request, timeout);
+    }
+
+    /** Endpoints compare the time of a signature with their own clock, and set the date of {@code Retry-After} by it. */
+    private Instant wallTime() {
+        return clock.instant().minusMillis(OffsetClock.offsetMillis(clock));
     }
 
     /** Made when the first message is posted: most nodes never do. */
@@ -84,7 +87,7 @@ public final class Pusher implements PushListener, AutoCloseable {
             throw new IllegalStateException("this node stops");
         }
         if (client == null) {
-            client = new PushClient(Window.MESSAGES_MAX, allowed, own);
+            client = new PushClient(Window.MESSAGES_MAX, settings, own, this::wallTime);
         }
         return client;
     }

@@ -8,8 +8,8 @@ import io.quorummq.core.thread.Alarm;
 import io.quorummq.core.thread.FutureFailure;
 import io.quorummq.core.thread.Unattended;
 import io.quorummq.core.topic.Target;
-import io.quorummq.rest.push.EndpointState.Failing;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.OptionalLong;
@@ -41,6 +41,8 @@ final class Window {
     /** After a failure of this node's own. */
     private static final Duration PAUSE = Duration.ofSeconds(1);
 
+    private static final Duration PAUSE_CHECK = Duration.ofSeconds(1);
+
     private final PushQueue queue;
     private final Post post;
     private final ScheduledExecutorService timer;
@@ -50,6 +52,9 @@ final class Window {
     private final BodyMemory memory;
     private final Alarm alarm;
     private EndpointState endpoint = EndpointState.NEW;
+    /** The URL of the last request that did not succeed: a pause applies to it only. */
+    private String failedUrl = "";
+
     private int posted;
     private int storing;
     private boolean asks;
@@ -58,9 +63,10 @@ final class Window {
 
     private boolean ended;
 
-    /** Posts a message to where this target says; completes with the status of the answer. */
+    /** Posts a message to where this target says; completes with the response. */
     interface Post {
-        CompletableFuture<Integer> send(PushQueue queue, Target.OfHttp target, PushMessage message, Duration timeout);
+        CompletableFuture<PushResponse> send(
+                PushQueue queue, Target.OfHttp target, PushMessage message, Duration timeout);
     }
 
     Window(
@@ -85,10 +91,11 @@ final class Window {
     void fill() {
         int room;
         synchronized (this) {
-            room = room();
-            if (endpoint instanceof Failing failing && room <= 0) {
-                alarm.set(OptionalLong.of(failing.next().toEpochMilli()));
+            var now = clock.instant();
+            if (now.isBefore(endpoint.next())) {
+                watchPause(now);
             }
+            room = room(now);
             if (asks || ended || room <= 0) {
                 return;
             }
@@ -97,10 +104,20 @@ final class Window {
         Unattended.whenDone(queue.take(room, LEASE), this::taken);
     }
 
-    private int room() {
-        return isStarved
-                ? 0
-                : Math.min(LEASED_MAX - posted - storing, endpoint.room(posted, MESSAGES_MAX, clock.instant()));
+    /** No request for messages is pending during a pause, so nothing else would notice that the subscription has changed or ended. */
+    private void watchPause(Instant now) {
+        if (queue.isClosed()) {
+            end();
+        } else if (!queue.subscription().target().endpoint().equals(failedUrl)) {
+            note(EndpointState.NEW, "");
+        } else {
+            alarm.set(OptionalLong.of(Math.min(
+                    endpoint.next().toEpochMilli(), now.plus(PAUSE_CHECK).toEpochMilli())));
+        }
+    }
+
+    private int room(Instant now) {
+        return isStarved ? 0 : Math.min(LEASED_MAX - posted - storing, endpoint.room(posted, MESSAGES_MAX, now));
     }
 
     private void taken(@Nullable List<PushMessage> messages, @Nullable Throwable failure) {
@@ -116,7 +133,8 @@ final class Window {
         int fit;
         synchronized (this) {
             asks = false;
-            fit = Math.max(0, Math.min(messages.size(), room())); // it may have failed since they were asked for
+            // The endpoint may have failed since the messages were requested.
+            fit = Math.max(0, Math.min(messages.size(), room(clock.instant())));
             posted += fit;
         }
         messages.subList(0, fit).forEach(this::pushIfThereIsRoom);
@@ -151,10 +169,10 @@ final class Window {
     }
 
     private synchronized void end() {
-        ended = true;
-        if (endpoint instanceof Failing) {
+        if (!ended && endpoint.isFailing()) {
             meters.failing(-1);
         }
+        ended = true;
     }
 
     private void giveBack(PushMessage message) {
@@ -168,20 +186,32 @@ final class Window {
             return;
         }
         var timeout = left.compareTo(ANSWER) < 0 ? left : ANSWER;
-        Unattended.whenDone(answer(target, message, timeout), (status, failure) -> {
-            if (status != null && status / 100 == 2) {
+        Unattended.whenDone(send(target, message, timeout), (response, failure) -> {
+            if (response == null) {
+                meters.unanswered();
+                failed(
+                        target,
+                        message,
+                        failure == null
+                                ? "no response"
+                                : FutureFailure.cause(failure).toString());
+            } else if (response.isSuccess()) {
                 meters.taken();
                 synchronized (this) {
-                    note(endpoint.taken(), "");
+                    note(endpoint.taken(clock.instant()), "");
                 }
                 settled(queue.delete(message), message);
             } else {
-                refused(target, message, status, failure);
+                meters.refused();
+                response.retryAfter()
+                        .ifPresentOrElse(
+                                pause -> throttled(target, message, pause, response.toString()),
+                                () -> failed(target, message, response.toString()));
             }
         });
     }
 
-    private CompletableFuture<Integer> answer(Target.OfHttp target, PushMessage message, Duration timeout) {
+    private CompletableFuture<PushResponse> send(Target.OfHttp target, PushMessage message, Duration timeout) {
         try {
             return post.send(queue, target, message, timeout);
         } catch (RuntimeException e) {
@@ -189,18 +219,17 @@ final class Window {
         }
     }
 
-    private void refused(
-            Target.OfHttp target, PushMessage message, @Nullable Integer status, @Nullable Throwable failure) {
-        String reason;
-        if (status != null) {
-            meters.refused();
-            reason = "it answers with status " + status;
-        } else {
-            meters.unanswered();
-            reason =
-                    failure == null ? "no answer" : FutureFailure.cause(failure).toString();
-        }
+    private void throttled(Target.OfHttp target, PushMessage message, Duration pause, String reason) {
         synchronized (this) {
+            failedUrl = target.endpoint();
+            note(endpoint.throttled(clock.instant(), pause), reason);
+        }
+        settled(queue.releaseThrottled(message), message);
+    }
+
+    private void failed(Target.OfHttp target, PushMessage message, String reason) {
+        synchronized (this) {
+            failedUrl = target.endpoint();
             note(endpoint.refused(message.id(), clock.instant(), target.retries(), random), reason);
         }
         var delay = target.retries().after(message.attempt(), random);
@@ -210,18 +239,18 @@ final class Window {
     private synchronized void note(EndpointState now, String reason) {
         var before = endpoint;
         endpoint = now;
-        if (before instanceof Failing == now instanceof Failing || ended) {
+        if (before.isFailing() == now.isFailing() || ended) {
             return;
         }
-        if (now instanceof Failing) {
+        if (now.isFailing()) {
             meters.failing(1);
             LOG.warn(
-                    "Subscription {}: its endpoint takes no messages, and gets one at a time until it does: {}",
+                    "Subscription {}: the endpoint accepts no messages: {}. Will retry with one message at a time.",
                     name(),
                     OneLine.of(reason, 300));
         } else {
             meters.failing(-1);
-            LOG.info("Subscription {}: its endpoint takes messages again", name());
+            LOG.info("Subscription {}: resuming normal delivery to the endpoint", name());
         }
     }
 

@@ -2,6 +2,7 @@
 package io.quorummq.rest.http;
 
 import io.quorummq.core.CmqError;
+import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.management.Inventory;
 import io.quorummq.core.management.Management;
 import io.quorummq.core.message.DeduplicationId;
@@ -41,6 +42,8 @@ import org.jspecify.annotations.Nullable;
  * as the port promises them. Stages complete before the call returns, unless the test says otherwise.
  */
 final class InMemoryBroker implements Broker {
+    volatile FeatureLevel level = FeatureLevel.LATEST;
+
     private final InstantSource clock;
     private final Map<String, Stored> queues = new LinkedHashMap<>();
     private final InMemoryTopics topics;
@@ -101,6 +104,11 @@ final class InMemoryBroker implements Broker {
     synchronized int waiters(String name) {
         var stored = queues.get(name);
         return stored == null ? 0 : stored.waiters.size();
+    }
+
+    @Override
+    public FeatureLevel level() {
+        return level;
     }
 
     @Override

@@ -8,6 +8,8 @@ import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.Limits;
 import io.quorummq.core.memory.MemoryBudget;
 import io.quorummq.rest.push.Networks;
+import io.quorummq.rest.push.PushProxy;
+import io.quorummq.rest.push.PushSettings;
 import io.quorummq.rest.request.RequestSettings;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -53,7 +55,7 @@ final class RestSettingsTest {
                         Duration.ofHours(2),
                         false,
                         new RequestSettings(List.of(), 20_000, 10_000, Duration.ofSeconds(8)),
-                        new Networks(List.of()),
+                        new PushSettings(new Networks(List.of()), Optional.empty()),
                         new Limits(1000, 16, 1_048_576, 1_048_576, Duration.ofDays(365), 6, false)));
     }
 
@@ -81,6 +83,8 @@ final class RestSettingsTest {
                 Map.entry("leader-wait-seconds", "6"),
                 Map.entry("gateway-errors", "true"),
                 Map.entry("push-allowed-networks", "10.0.0.0/8, fd00::1"),
+                Map.entry("push-proxy", "http://a:b@proxy:3128"),
+                Map.entry("push-proxy-bypass-networks", "10.1.0.0/16"),
                 Map.entry("max-queues", "11"),
                 Map.entry("max-message-bytes", "65536"),
                 Map.entry("max-delay-seconds", "3600"),
@@ -107,7 +111,13 @@ final class RestSettingsTest {
                         Duration.ofMinutes(5),
                         true,
                         new RequestSettings(List.of("x:5", "y:6"), 8, 12, Duration.ofSeconds(6)),
-                        new Networks(List.of("10.0.0.0/8", "fd00::1")),
+                        new PushSettings(
+                                new Networks(List.of("10.0.0.0/8", "fd00::1")),
+                                Optional.of(new PushProxy(
+                                        "proxy",
+                                        3128,
+                                        Optional.of("Basic YTpi"),
+                                        new Networks(List.of("10.1.0.0/16"))))),
                         new Limits(11, 16, 1_048_576, 65_536, Duration.ofHours(1), 6, true)));
     }
 
@@ -123,6 +133,10 @@ final class RestSettingsTest {
             endpoints             | host:1/a  | 'host:1/a'; allowed: host:port
             endpoints             | ftp://h:1 | 'ftp://h:1'; allowed: host:port
             push-allowed-networks | 10.0.0.0, home | '10.0.0.0,home'; allowed: addresses and networks such as
+            push-proxy            | proxy:3128 | 'proxy:3128'; allowed: http://host:port
+            push-proxy            | https://proxy:3128 | allowed: http://host:port
+            push-proxy            | http://me:s3cret@proxy | is '***@proxy'; allowed: http://host:port
+            push-proxy-bypass-networks | localhost | 'localhost'; allowed: addresses and networks
             https-port            | 8443      | endpoint needs 'key-store' and 'key-store-password'
             """)
     void badValuesAreRefusedByName(String key, String value, String message) {

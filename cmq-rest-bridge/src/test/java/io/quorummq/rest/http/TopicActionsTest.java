@@ -3,9 +3,11 @@ package io.quorummq.rest.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.topic.ContentFormat;
 import io.quorummq.core.topic.PublishedMessage;
 import io.quorummq.core.topic.RetryPolicy;
+import io.quorummq.core.topic.SignatureKey;
 import io.quorummq.core.topic.Target;
 import io.quorummq.core.topic.Topic;
 import io.quorummq.core.topic.TopicName;
@@ -119,7 +121,7 @@ final class TopicActionsTest {
                 .containsEntry("protocol", "queue")
                 .containsEntry("endpoint", "orders")
                 .containsEntry("notifyContentFormat", "SIMPLIFIED")
-                .containsEntry("notifyStrategy", "EXPONENTIAL_DECAY_RETRY")
+                .containsEntry("notifyStrategy", "BACKOFF_RETRY")
                 .containsEntry("filterTag", List.of())
                 .containsEntry("filterTags", List.of())
                 .containsEntry("bindingKey", List.of())
@@ -152,7 +154,7 @@ final class TopicActionsTest {
                         RetryPolicy.BACKOFF_RETRY,
                         ContentFormat.CLOUDEVENTS_BINARY,
                         Optional.of(fixture.broker.queues().get(0).name()),
-                        Optional.of("s3cret"),
+                        Optional.of(SignatureKey.of("s3cret")),
                         true));
         assertThat(attributes("hook"))
                 .containsEntry("deadLetterQueueName", "dead")
@@ -177,6 +179,47 @@ final class TopicActionsTest {
                 .containsEntry("signed", 0L)
                 .containsEntry("filterTag", List.of("apple"))
                 .doesNotContainKey("deadLetterQueueName");
+    }
+
+    @Test
+    void theStrategyOfAQueueSubscriptionChangesOnlyWhenItIsNamed() {
+        cmq.call("CreateTopic", "topicName", "news");
+        cmq.call("CreateQueue", "queueName", "orders");
+        cmq.call("Subscribe", "topicName", "news", "subscriptionName", "s", "protocol", "queue", "endpoint", "orders");
+        assertThat(attributes("s")).containsEntry("notifyStrategy", "EXPONENTIAL_DECAY_RETRY");
+
+        set("s", "notifyStrategy", "BACKOFF_RETRY");
+        set("s", "endpoint", "orders");
+
+        assertThat(attributes("s")).containsEntry("notifyStrategy", "BACKOFF_RETRY");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"http://my_service:8080/", "https://bücher.test/订单?名=值"})
+    void anEndpointReadsBackAsItWasGiven(String endpoint) {
+        cmq.call("CreateTopic", "topicName", "news");
+
+        subscribe("news", "hook", endpoint);
+
+        assertThat(attributes("hook")).containsEntry("endpoint", endpoint);
+    }
+
+    @Test
+    void aPrefixedKeyThatSignsWithItsTextDoesSoUntilAnotherKeyIsSet() {
+        cmq.call("CreateTopic", "topicName", "news");
+        fixture.broker.level = needed -> needed <= FeatureLevel.TOPICS;
+        subscribe("news", "hook", HOOK, "signatureKey", "whsec_b2xk");
+        fixture.broker.level = FeatureLevel.LATEST;
+
+        set("hook", "ordered", "1");
+        set("hook", "signatureKey", "whsec_b2xk");
+        assertThat(attributes("hook")).containsEntry("signed", 1L).doesNotContainKey("signatureKeyEncoding");
+
+        set("hook", "signatureKey", "whsec_bmV3");
+        assertThat(attributes("hook")).containsEntry("signatureKeyEncoding", "base64");
+
+        set("hook", "signatureKey", "whsec_not-base64!");
+        assertThat(attributes("hook")).containsEntry("signed", 1L).doesNotContainKey("signatureKeyEncoding");
     }
 
     @Test

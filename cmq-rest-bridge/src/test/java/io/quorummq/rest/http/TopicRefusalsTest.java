@@ -100,6 +100,12 @@ final class TopicRefusalsTest {
             Subscribe | topicName=news subscriptionName=s protocol=http endpoint=http://127.0.0.1:99999/ | 4000 (10630)illegal endpoint
             Subscribe | topicName=news subscriptionName=s protocol=http endpoint=http://127.0.0.1:0/ | 4000 (10630)illegal endpoint
             Subscribe | topicName=news subscriptionName=s protocol=http endpoint=http://127.0.0.1/#part | 4000 (10630)illegal endpoint
+            Subscribe | topicName=news subscriptionName=s protocol=http endpoint=https://my_service/ | 4000 (10630)illegal endpoint (endpoint=https://my_service/, allowed: a host name without an underscore for https
+            Subscribe | topicName=news subscriptionName=s protocol=http endpoint=http://my_service:0/ | 4000 (10630)illegal endpoint (endpoint=http://my_service:0/, allowed: a port from 1 to 65535
+            Subscribe | topicName=news subscriptionName=s protocol=http endpoint=http://me:s3cret@my_service/ | 4000 (10630)illegal endpoint (endpoint=my_service, allowed: no user and password
+            Subscribe | topicName=news subscriptionName=s protocol=http endpoint=http://a!b/ | 4000 (10630)illegal endpoint (endpoint=http://a!b/, allowed: an IP address or a host name
+            Subscribe | topicName=news subscriptionName=s protocol=http endpoint=http://a／b.test/ | 4000 (10630)illegal endpoint (endpoint=http://a／b.test/, allowed: an IP address or a host name
+            Subscribe | topicName=news subscriptionName=s protocol=http endpoint=http://straße.test/ | 4000 (10630)illegal endpoint (endpoint=http://straße.test/, allowed: this host name in its ASCII form
             Subscribe | topicName=news subscriptionName=s protocol=http endpoint=http://127.0.0.1/%zz | 4000 (10630)illegal endpoint
             Subscribe | topicName=news subscriptionName=s protocol=http endpoint=http://me:s3cret@127.0.0.1/ | 4000 (10630)illegal endpoint (endpoint=127.0.0.1, allowed: no user and password before the host)
             Subscribe | topicName=news subscriptionName=s protocol=http endpoint=http://127.0.0.1/ notifyStrategy=NEVER | 4000 (10520)notifyStrategy format error (notifyStrategy=NEVER, allowed: [BACKOFF_RETRY, EXPONENTIAL_DECAY_RETRY])

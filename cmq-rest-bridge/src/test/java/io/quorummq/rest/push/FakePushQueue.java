@@ -28,8 +28,9 @@ final class FakePushQueue implements PushQueue {
     /** When outcomes are stored. */
     CompletableFuture<Void> stored = CompletableFuture.completedFuture(null);
 
-    private final Subscription subscription;
     private final Map<Long, Instant> visible = new TreeMap<>();
+    private volatile Subscription subscription;
+    private volatile boolean isClosed;
     private Instant now = Instant.EPOCH;
     private Duration leased = Duration.ofSeconds(20);
     private int most;
@@ -64,7 +65,12 @@ final class FakePushQueue implements PushQueue {
         leased = left;
     }
 
+    void change(Subscription changed) {
+        subscription = changed;
+    }
+
     void end() {
+        isClosed = true;
         waiting.complete(List.of());
     }
 
@@ -92,7 +98,10 @@ final class FakePushQueue implements PushQueue {
                         now.plus(leased),
                         attempts.merge(id, 1, Integer::sum)));
             }
-            leased = messages.isEmpty() ? leased : Duration.ofSeconds(20);
+            if (!messages.isEmpty()) {
+                leased = Duration.ofSeconds(20);
+                most = 0; // another thread must not serve the same request before it is completed below
+            }
         }
         if (!messages.isEmpty()) {
             waiting.complete(messages);
@@ -142,6 +151,16 @@ final class FakePushQueue implements PushQueue {
             attempts.merge(message.id().value(), -1, Integer::sum);
             visible.put(message.id().value(), now);
         });
+    }
+
+    @Override
+    public CompletionStage<Void> releaseThrottled(PushMessage message) {
+        return giveBack(message);
+    }
+
+    @Override
+    public boolean isClosed() {
+        return isClosed;
     }
 
     @Override

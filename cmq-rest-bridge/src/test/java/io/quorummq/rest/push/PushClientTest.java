@@ -6,26 +6,28 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorummq.core.topic.ContentFormat;
-import io.quorummq.core.topic.RetryPolicy;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
-import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Every endpoint is a server of the test on loopback. */
 final class PushClientTest {
     private static final Duration LONG = Duration.ofSeconds(15);
-    private static final PushClient CLIENT = new PushClient(2, new Networks(List.of("127.0.0.1")), address -> false);
+    private static final PushClient CLIENT = Samples.loopbackClient(Map.of("push-allowed-networks", "127.0.0.1"));
 
     @AfterAll
     static void close() {
@@ -58,6 +60,109 @@ final class PushClientTest {
     void theStatusIsThatOfTheAnswer(String response) throws Exception {
         try (var endpoint = new RawEndpoint(RawEndpoint.always(response))) {
             assertThat(post(endpoint.uri("/")).join()).isEqualTo(204);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"102", "103", "104", "199", "100 100", "103 100 102 150 103"})
+    void interimResponsesAreSkippedAndLeaveTheConnectionUsable(String statuses) throws Exception {
+        var interim = statuses.replaceAll("(\\d+) ?", "HTTP/1.1 $1 Wait\r\nLink: </a.css>\r\n\r\n");
+        try (var endpoint = new RawEndpoint(RawEndpoint.always(interim + "HTTP/1.1 204 No Content\r\n\r\n"))) {
+            for (var i = 0; i < 3; i++) {
+                assertThat(post(endpoint.uri("/"))).succeedsWithin(LONG).isEqualTo(204);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"HTTP/1.1 104 Wait\r\n\r\n", "HTTP/1.1 103 Early Hints\r\nLink: <"})
+    void aRequestWithoutAFinalResponseFailsAtItsDeadline(String response) throws Exception {
+        try (var endpoint = new RawEndpoint(RawEndpoint.always(response))) {
+            assertThat(post("a", endpoint.uri("/"), Duration.ofMillis(500)))
+                    .failsWithin(LONG)
+                    .withThrowableOfType(ExecutionException.class)
+                    .withCauseInstanceOf(TimeoutException.class);
+
+            Awaitility.await().until(() -> endpoint.closed.get() == endpoint.connections.get());
+        }
+    }
+
+    @Test
+    void theDeadlineIncludesNameResolution() {
+        var settings = new PushSettings(new Networks(List.of()), Optional.empty());
+        try (var client = new PushClient(
+                1, settings, address -> false, InstantSource.system(), system -> (host, port, context, never) -> {})) {
+            assertThat(client.post("a", URI.create("http://slow.test/"), Samples.request(), Duration.ofMillis(100)))
+                    .failsWithin(LONG)
+                    .withThrowableOfType(ExecutionException.class)
+                    .withCauseInstanceOf(TimeoutException.class);
+        }
+    }
+
+    @Test
+    void endlessInterimResponsesCloseTheConnection() throws Exception {
+        try (var endpoint = new RawEndpoint((request, out) -> {
+            while (true) {
+                out.write("HTTP/1.1 102 Processing\r\n\r\n".getBytes(ISO_8859_1));
+            }
+        })) {
+            assertThatThrownBy(() -> post(endpoint.uri("/")).join())
+                    .hasRootCauseMessage("more than 100 interim responses");
+
+            Awaitility.await().until(() -> endpoint.closed.get() == 1);
+        }
+    }
+
+    @Test
+    void switchingProtocolsIsNotASuccess() throws Exception {
+        var upgrade = "HTTP/1.1 101 Switching\r\nConnection: upgrade\r\nUpgrade: websocket\r\n\r\n";
+        try (var endpoint = new RawEndpoint(RawEndpoint.always(upgrade))) {
+            assertThat(post(endpoint.uri("/"))).succeedsWithin(LONG).isEqualTo(101);
+
+            Awaitility.await().until(() -> endpoint.closed.get() == 1);
+        }
+    }
+
+    /** The client's clock shows 2026-05-04T03:02:01.250Z. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            429 | 120                           |                               | 120
+            503 | 0                             |                               | 1
+            429 | 99999999999999999999999       |                               | 3600
+            429 | Mon, 04 May 2026 03:04:01 GMT |                               | 120
+            503 | Sun, 03 May 2026 10:00:30 GMT | Sun, 03 May 2026 10:00:00 GMT | 30
+            429 | Sun, 03 May 2026 10:00:30 GMT |                               | 1
+            429 | soon                          |                               |
+            429 | -5                            |                               |
+            500 | 120                           |                               |
+            """)
+    void retryAfterIsReadWithinItsLimits(int status, String retryAfter, String date, Long seconds) throws Exception {
+        try (var endpoint = new RawEndpoint(RawEndpoint.always("HTTP/1.1 " + status + " Later\r\nRetry-After: "
+                + retryAfter + (date == null ? "" : "\r\nDate: " + date) + "\r\nContent-Length: 0\r\n\r\n"))) {
+            assertThat(CLIENT.post("a", endpoint.uri("/"), Samples.request(), LONG)
+                            .join())
+                    .isEqualTo(new PushResponse(
+                            status, Optional.ofNullable(seconds).map(Duration::ofSeconds)));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            shop.test   | /订单?名=值   | shop.test          | /%E8%AE%A2%E5%8D%95?%E5%90%8D=%E5%80%BC
+            shop.test   | /é%2F😀       | shop.test          | /%C3%A9%2F%F0%9F%98%80
+            shop.test   | //other.test/ | shop.test          | //other.test/
+            bücher.test | /             | xn--bcher-kva.test | /
+            my_service  | ?a=b          | my_service         | /?a=b
+            """)
+    void urlsAreSentInAscii(String host, String path, String sentHost, String sentPath) throws Exception {
+        try (var endpoint = new RawEndpoint(RawEndpoint.always("HTTP/1.1 204 No Content\r\n\r\n"))) {
+            var port = ":" + endpoint.uri("/").getPort();
+
+            assertThat(post(URI.create("http://" + host + port + path)).join()).isEqualTo(204);
+
+            assertThat(endpoint.requests.take())
+                    .startsWith("POST " + sentPath + " HTTP/1.1\r\n")
+                    .contains("\r\nHost: " + sentHost + port + "\r\n");
         }
     }
 
@@ -109,14 +214,18 @@ final class PushClientTest {
     @Test
     void aHostThatIsNotAllowedIsNotEvenConnectedTo() throws Exception {
         try (var endpoint = new RawEndpoint(RawEndpoint.always("HTTP/1.1 200 OK\r\n\r\n"));
-                var client = new PushClient(2, new Networks(List.of()), address -> false)) {
+                var client = new PushClient(
+                        2,
+                        new PushSettings(new Networks(List.of()), Optional.empty()),
+                        address -> false,
+                        InstantSource.system())) {
             for (var host : List.of("127.0.0.1", "localhost", "[::ffff:127.0.0.1]")) {
                 var uri = URI.create(endpoint.uri("/").toString().replace("127.0.0.1", host));
 
                 // twice: a refusal leaves the way open for the next request
                 for (var i = 0; i < 2; i++) {
-                    assertThatThrownBy(
-                                    () -> client.post("a", uri, request(), LONG).join())
+                    assertThatThrownBy(() -> client.post("a", uri, Samples.request(), LONG)
+                                    .join())
                             .hasCauseInstanceOf(EndpointGuard.ForbiddenAddressException.class);
                 }
             }
@@ -156,12 +265,6 @@ final class PushClientTest {
     }
 
     private static CompletableFuture<Integer> post(String line, URI endpoint, Duration timeout) {
-        return CLIENT.post(line, endpoint, request(), timeout);
-    }
-
-    private static PushRequest request() {
-        var target = Samples.target(RetryPolicy.BACKOFF_RETRY, ContentFormat.SIMPLIFIED, Optional.empty());
-        return PushRequest.of(
-                Samples.message("hello", false, "red", "蓝"), Samples.subscription(target), target, "", Instant.EPOCH);
+        return CLIENT.post(line, endpoint, Samples.request(), timeout).thenApply(PushResponse::status);
     }
 }

@@ -5,16 +5,12 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorummq.core.topic.ContentFormat;
-import io.quorummq.core.topic.RetryPolicy;
 import java.net.InetAddress;
 import java.net.URI;
 import java.nio.file.Path;
 import java.security.KeyStore;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.List;
-import java.util.Optional;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
@@ -37,29 +33,37 @@ final class PushOverTlsTest {
         var keyStore = keyStore();
         var answer = "HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n".getBytes(ISO_8859_1);
         try (var endpoint = new RawEndpoint(
-                context(keyStore).getServerSocketFactory().createServerSocket(0, 50, InetAddress.getLoopbackAddress()),
-                (request, out) -> out.write(answer))) {
-            assertThatThrownBy(() -> post(endpoint, "127.0.0.1")).hasCauseInstanceOf(SSLException.class);
+                        context(keyStore)
+                                .getServerSocketFactory()
+                                .createServerSocket(0, 50, InetAddress.getLoopbackAddress()),
+                        (request, out) -> out.write(answer));
+                var proxy = new LoopbackProxy(endpoint)) {
+            assertThatThrownBy(() -> post(endpoint, "127.0.0.1", "")).hasCauseInstanceOf(SSLException.class);
             System.setProperty(TRUST_STORE, keyStore.toString());
             System.setProperty(TRUST_STORE + "Password", PASSWORD);
             try {
-                assertThat(post(endpoint, "127.0.0.1")).isEqualTo(200);
-                assertThatThrownBy(() -> post(endpoint, "localhost")).hasCauseInstanceOf(SSLException.class);
+                assertThat(post(endpoint, "127.0.0.1", "")).isEqualTo(200);
+                assertThatThrownBy(() -> post(endpoint, "localhost", "")).hasCauseInstanceOf(SSLException.class);
+
+                // The tunnel leads to 127.0.0.1 in both cases, but the certificate must have the name of the URL.
+                var proxyUrl = "http://" + proxy.authority();
+                assertThat(post(endpoint, "shop.test", proxyUrl)).isEqualTo(200);
+                assertThatThrownBy(() -> post(endpoint, "other.test", proxyUrl)).hasCauseInstanceOf(SSLException.class);
+                assertThat(proxy.requests).hasSize(2).allMatch(request -> request.startsWith("CONNECT 127.0.0.1:"));
             } finally {
                 System.clearProperty(TRUST_STORE);
                 System.clearProperty(TRUST_STORE + "Password");
             }
-            assertThat(endpoint.requests).hasSize(1);
+            assertThat(endpoint.requests).hasSize(2);
         }
     }
 
-    private static int post(RawEndpoint endpoint, String host) {
-        var target = Samples.target(RetryPolicy.BACKOFF_RETRY, ContentFormat.SIMPLIFIED, Optional.empty());
-        var request = PushRequest.of(
-                Samples.message("hello", false), Samples.subscription(target), target, "", Instant.EPOCH);
+    private static int post(RawEndpoint endpoint, String host, String proxy) {
         var uri = URI.create("https://" + host + ":" + endpoint.uri("/").getPort() + "/");
-        try (var client = new PushClient(1, new Networks(List.of("127.0.0.1", "::1")), address -> false)) {
-            return client.post("a", uri, request, Duration.ofSeconds(15)).join();
+        try (var client = Samples.loopbackClient(Map.of("push-allowed-networks", "127.0.0.1", "push-proxy", proxy))) {
+            return client.post("a", uri, Samples.request(), Duration.ofSeconds(15))
+                    .join()
+                    .status();
         }
     }
 
@@ -85,7 +89,7 @@ final class PushOverTlsTest {
                         "-dname",
                         "CN=endpoint",
                         "-ext",
-                        "SAN=IP:127.0.0.1",
+                        "SAN=IP:127.0.0.1,DNS:shop.test",
                         "-storetype",
                         "PKCS12",
                         "-keystore",

@@ -97,9 +97,10 @@ final class PushRequestTest {
     }
 
     /** The example of docs/push.md, computed by the standard tools: printf '77.1800000000.hello' | openssl dgst -sha256 -hmac my-key -binary | base64. */
-    @Test
-    void theSignatureIsThatOfStandardWebhooks() {
-        var target = target(RetryPolicy.BACKOFF_RETRY, ContentFormat.SIMPLIFIED, Optional.of("my-key"));
+    @ParameterizedTest
+    @CsvSource({"my-key", "whsec_bXkta2V5"})
+    void theSignatureIsThatOfStandardWebhooks(String key) {
+        var target = target(RetryPolicy.BACKOFF_RETRY, ContentFormat.SIMPLIFIED, Optional.of(key));
 
         var request = PushRequest.of(message("hello", false), subscription(target), target, "AKIDowner", NOW);
 

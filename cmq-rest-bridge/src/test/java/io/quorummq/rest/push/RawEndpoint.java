@@ -24,6 +24,7 @@ final class RawEndpoint implements AutoCloseable {
 
     final BlockingQueue<String> requests = new LinkedBlockingQueue<>();
     final AtomicInteger connections = new AtomicInteger();
+    final AtomicInteger closed = new AtomicInteger();
 
     private final ServerSocket server;
     private final Answer answer;
@@ -59,7 +60,7 @@ final class RawEndpoint implements AutoCloseable {
                 connections.incrementAndGet();
                 threads.execute(() -> serve(socket));
             }
-        } catch (IOException closed) {
+        } catch (IOException stopped) {
             // the test is over
         }
     }
@@ -73,12 +74,12 @@ final class RawEndpoint implements AutoCloseable {
                 answer.write(request, socket.getOutputStream());
                 socket.getOutputStream().flush();
             }
-        } catch (IOException closed) {
-            // by the client
+        } catch (IOException byTheClient) {
+            closed.incrementAndGet();
         }
     }
 
-    private static String read(InputStream in) throws IOException {
+    static String read(InputStream in) throws IOException {
         var head = new StringBuilder();
         while (head.indexOf("\r\n\r\n") < 0) {
             var octet = in.read();

@@ -1,19 +1,26 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.rest.push;
 
+import io.quorummq.core.PluginProperties;
 import io.quorummq.core.message.MessageId;
 import io.quorummq.core.message.ReceiptHandle;
 import io.quorummq.core.push.PushMessage;
 import io.quorummq.core.topic.ContentFormat;
 import io.quorummq.core.topic.RetryPolicy;
+import io.quorummq.core.topic.SignatureKey;
 import io.quorummq.core.topic.Subscription;
 import io.quorummq.core.topic.SubscriptionFilter;
 import io.quorummq.core.topic.SubscriptionName;
 import io.quorummq.core.topic.Target;
 import io.quorummq.core.topic.TopicName;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.URI;
+import java.net.UnknownHostException;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** A subscription and its messages, for tests that care for a part of them. */
@@ -35,7 +42,8 @@ final class Samples {
     }
 
     static Target.OfHttp target(RetryPolicy retries, ContentFormat format, Optional<String> key) {
-        return new Target.OfHttp(URI.create("http://127.0.0.1/"), retries, format, Optional.empty(), key);
+        return new Target.OfHttp(
+                URI.create("http://127.0.0.1/"), retries, format, Optional.empty(), key.map(SignatureKey::of));
     }
 
     static PushMessage message(String body, boolean isBase64, String... tags) {
@@ -49,5 +57,30 @@ final class Samples {
                 PUBLISHED,
                 PUBLISHED,
                 2);
+    }
+
+    static PushRequest request() {
+        var target = target(RetryPolicy.BACKOFF_RETRY, ContentFormat.SIMPLIFIED, Optional.empty());
+        return PushRequest.of(message("hello", false, "red", "蓝"), subscription(target), target, "", Instant.EPOCH);
+    }
+
+    /** A client with these properties of {@code broker.xml}, for which every host name resolves to the loopback address. */
+    static PushClient loopbackClient(Map<String, String> properties) {
+        return new PushClient(
+                2,
+                PushSettings.of(new PluginProperties(PushSettings.class, properties)),
+                address -> false,
+                InstantSource.fixed(PUBLISHED),
+                system -> (host, port, context, promise) ->
+                        promise.succeeded(List.of(new InetSocketAddress(loopback(host), port))));
+    }
+
+    private static InetAddress loopback(String host) {
+        try {
+            return InetAddress.getByAddress(
+                    host, InetAddress.getLoopbackAddress().getAddress());
+        } catch (UnknownHostException e) {
+            throw new IllegalStateException(e);
+        }
     }
 }

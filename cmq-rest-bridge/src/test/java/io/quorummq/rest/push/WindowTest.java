@@ -9,6 +9,8 @@ import io.quorummq.core.push.PushMessage;
 import io.quorummq.core.thread.DaemonThreads;
 import io.quorummq.core.topic.ContentFormat;
 import io.quorummq.core.topic.RetryPolicy;
+import io.quorummq.core.topic.Target;
+import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -16,9 +18,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
@@ -28,8 +33,8 @@ final class WindowTest {
     private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
     private BodyMemory memory = new BodyMemory(10_000);
     private final List<Duration> timeouts = new ArrayList<>();
-    private final List<Long> posted = new ArrayList<>();
-    private final ScheduledThreadPoolExecutor timer = new ImpatientTimer();
+    private final List<Long> posted = new CopyOnWriteArrayList<>();
+    private final ImpatientTimer timer = new ImpatientTimer();
 
     @AfterEach
     void stop() {
@@ -38,13 +43,13 @@ final class WindowTest {
 
     @Test
     void oneMessageIsOnItsWayAtFirstAndWithEachThatIsTakenOneMoreUpToThirtyTwo() {
-        var answers = new ArrayList<CompletableFuture<Integer>>();
+        var answers = new ArrayList<CompletableFuture<PushResponse>>();
         var queue = open(RetryPolicy.BACKOFF_RETRY, message -> held(answers));
         queue.publish(LongStream.rangeClosed(1, 100).toArray());
 
         for (var taken = 0; taken < 50; taken++) {
             assertThat(answers).hasSize(taken + Math.min(32, taken + 1));
-            answers.get(taken).complete(204);
+            answers.get(taken).complete(response(204));
             assertThat(queue.deleted).hasSize(taken + 1);
         }
         assertThat(timeouts).containsOnly(Duration.ofSeconds(15));
@@ -65,7 +70,7 @@ final class WindowTest {
     @Test
     void bodiesThatAreOnTheirWayHaveABoundWhoeverTheyAreFor() {
         memory = new BodyMemory(300); // three bodies
-        var answers = new ArrayList<CompletableFuture<Integer>>();
+        var answers = new ArrayList<CompletableFuture<PushResponse>>();
         var queues = List.of(
                 open(RetryPolicy.BACKOFF_RETRY, message -> held(answers)),
                 open(RetryPolicy.BACKOFF_RETRY, message -> held(answers)));
@@ -73,7 +78,7 @@ final class WindowTest {
 
         for (var taken = 0; taken < 60; taken++) {
             assertThat(answers.size() - taken).isBetween(1, 3);
-            answers.get(taken).complete(200);
+            answers.get(taken).complete(response(200));
         }
 
         assertThat(queues).allMatch(queue -> queue.deleted.size() == 30);
@@ -135,7 +140,7 @@ final class WindowTest {
 
     @Test
     void aDeadEndpointGetsOneMessageAtATimeWhileTheOthersWaitUncounted() {
-        var answers = new ArrayList<CompletableFuture<Integer>>();
+        var answers = new ArrayList<CompletableFuture<PushResponse>>();
         var alive = new HashSet<Boolean>();
         var queue = open(RetryPolicy.EXPONENTIAL_DECAY_RETRY, message -> alive.isEmpty() ? held(answers) : status(200));
         queue.publish(LongStream.rangeClosed(1, 100).toArray());
@@ -165,7 +170,7 @@ final class WindowTest {
 
     @Test
     void whatComesWhileTheEndpointFailsGoesBackUncounted() {
-        var answers = new ArrayList<CompletableFuture<Integer>>();
+        var answers = new ArrayList<CompletableFuture<PushResponse>>();
         var queue =
                 open(RetryPolicy.EXPONENTIAL_DECAY_RETRY, message -> posted.size() <= 8 ? status(200) : held(answers));
         queue.publish(LongStream.rangeClosed(1, 8).toArray());
@@ -201,6 +206,103 @@ final class WindowTest {
     }
 
     @Test
+    void retryAfterPausesTheSubscriptionAndCostsNoAttempt() {
+        var queue = open(
+                RetryPolicy.BACKOFF_RETRY,
+                message -> posted.size() <= 6 ? CompletableFuture.completedFuture(throttled(30)) : status(200));
+        queue.publish(1, 2, 3);
+
+        for (var pause = 1; pause <= 6; pause++) {
+            queue.advance(Duration.ofSeconds(30).minusMillis(1));
+            timer.awaitTurn();
+            assertThat(posted).hasSize(pause).containsOnly(1L);
+            assertThat(failing()).isEqualTo(pause < 5 ? 0 : 1);
+            queue.advance(Duration.ofMillis(1));
+            var before = pause;
+            await().until(() -> posted.size() > before);
+            timer.awaitTurn();
+        }
+
+        assertThat(queue.deleted).containsExactly(1L, 2L, 3L);
+        assertThat(queue.attempts).containsEntry(1L, 1);
+        assertThat(failing()).isZero();
+    }
+
+    @Test
+    void requestsInFlightDoNotShortenAPause() {
+        var answers = new CopyOnWriteArrayList<CompletableFuture<PushResponse>>();
+        var queue = open(RetryPolicy.BACKOFF_RETRY, message -> posted.size() <= 4 ? status(200) : held(answers));
+        queue.publish(LongStream.rangeClosed(1, 8).toArray());
+
+        answers.get(0).complete(throttled(50));
+        answers.get(1).complete(response(200));
+        answers.get(2).complete(response(500));
+        answers.get(3).complete(throttled(5));
+        queue.advance(Duration.ofSeconds(49));
+        timer.awaitTurn();
+
+        assertThat(posted).hasSize(8);
+        queue.advance(Duration.ofSeconds(1));
+        await().until(() -> posted.size() == 9);
+    }
+
+    @Test
+    void aLongPauseIsReportedAndEndsWhenTheEndpointChanges() {
+        var queue = open(
+                RetryPolicy.BACKOFF_RETRY,
+                message -> posted.size() == 1 ? CompletableFuture.completedFuture(throttled(3600)) : status(200));
+        queue.publish(1);
+        assertThat(failing()).isOne();
+
+        queue.change(Samples.subscription(new Target.OfHttp(
+                URI.create("http://127.0.0.1/new"),
+                RetryPolicy.BACKOFF_RETRY,
+                ContentFormat.JSON,
+                Optional.empty(),
+                Optional.empty())));
+        queue.advance(Duration.ofSeconds(1));
+
+        await().until(() -> posted.size() == 2 && failing() == 0);
+    }
+
+    @Test
+    void aPausedSubscriptionThatEndsIsForgotten() {
+        var queue = open(RetryPolicy.BACKOFF_RETRY, message -> CompletableFuture.completedFuture(throttled(3600)));
+        queue.publish(1);
+
+        queue.end();
+        queue.advance(Duration.ofSeconds(1));
+
+        await().until(() -> failing() == 0 && timer.getQueue().isEmpty());
+    }
+
+    @Test
+    void theTimerRestsWhileAFailingEndpointIsProbed() {
+        var answers = new CopyOnWriteArrayList<CompletableFuture<PushResponse>>();
+        var queue = open(RetryPolicy.BACKOFF_RETRY, message -> posted.size() <= 5 ? status(500) : held(answers));
+        queue.publish(1, 2, 3, 4, 5, 6);
+
+        queue.advance(Duration.ofMinutes(1));
+        await().until(() -> answers.size() == 1);
+
+        timer.awaitTurn();
+        var tasks = timer.scheduled.get();
+        timer.awaitTurn();
+        assertThat(timer.scheduled).hasValue(tasks);
+    }
+
+    @Test
+    void goneIsRetriedLikeAnyOtherFailure() {
+        var queue = open(RetryPolicy.EXPONENTIAL_DECAY_RETRY, message -> status(posted.size() == 1 ? 410 : 200));
+        queue.publish(1);
+
+        queue.advance(Duration.ofSeconds(1));
+
+        assertThat(queue.deleted).containsExactly(1L);
+        assertThat(queue.attempts).containsEntry(1L, 2);
+    }
+
+    @Test
     void itEndsWithItsQueue() {
         var queue = open(RetryPolicy.BACKOFF_RETRY, message -> status(200));
 
@@ -211,27 +313,35 @@ final class WindowTest {
     }
 
     /** An endpoint that answers when the test says so. */
-    private static CompletableFuture<Integer> held(List<CompletableFuture<Integer>> answers) {
-        var answer = new CompletableFuture<Integer>();
+    private static CompletableFuture<PushResponse> held(List<CompletableFuture<PushResponse>> answers) {
+        var answer = new CompletableFuture<PushResponse>();
         answers.add(answer);
         return answer;
     }
 
-    private static void fail(List<CompletableFuture<Integer>> answers) {
-        List.copyOf(answers).forEach(answer -> answer.complete(503));
+    private static void fail(List<CompletableFuture<PushResponse>> answers) {
+        List.copyOf(answers).forEach(answer -> answer.complete(response(503)));
     }
 
-    private static CompletableFuture<Integer> status(int status) {
-        return CompletableFuture.completedFuture(status);
+    private static CompletableFuture<PushResponse> status(int status) {
+        return CompletableFuture.completedFuture(response(status));
     }
 
-    private FakePushQueue open(RetryPolicy retries, Function<PushMessage, CompletableFuture<Integer>> endpoint) {
+    private static PushResponse response(int status) {
+        return new PushResponse(status, Optional.empty());
+    }
+
+    private static PushResponse throttled(int seconds) {
+        return new PushResponse(429, Optional.of(Duration.ofSeconds(seconds)));
+    }
+
+    private FakePushQueue open(RetryPolicy retries, Function<PushMessage, CompletableFuture<PushResponse>> endpoint) {
         return open(
                 new FakePushQueue(Samples.subscription(Samples.target(retries, ContentFormat.JSON, Optional.empty()))),
                 endpoint);
     }
 
-    private FakePushQueue open(FakePushQueue queue, Function<PushMessage, CompletableFuture<Integer>> endpoint) {
+    private FakePushQueue open(FakePushQueue queue, Function<PushMessage, CompletableFuture<PushResponse>> endpoint) {
         Window.Post post = (from, target, message, timeout) -> {
             posted.add(message.id().value());
             timeouts.add(timeout);
@@ -247,12 +357,21 @@ final class WindowTest {
 
     /** Looks at the clock all the time, which the tests move. */
     private static final class ImpatientTimer extends ScheduledThreadPoolExecutor {
+        final AtomicInteger scheduled = new AtomicInteger();
+
         ImpatientTimer() {
             super(1, new DaemonThreads("timer"));
         }
 
+        /** Waits until every task that is scheduled now has run. */
+        void awaitTurn() {
+            Future<?> last = super.schedule(() -> {}, 10, TimeUnit.MILLISECONDS);
+            assertThat(last).succeedsWithin(Duration.ofSeconds(30));
+        }
+
         @Override
         public ScheduledFuture<?> schedule(Runnable task, long delay, TimeUnit unit) {
+            scheduled.incrementAndGet();
             return super.schedule(task, Math.min(unit.toMillis(delay), 5), TimeUnit.MILLISECONDS);
         }
     }

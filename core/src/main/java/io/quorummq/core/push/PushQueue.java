@@ -17,6 +17,9 @@ public interface PushQueue {
     /** The id of the credential that made its topic; empty for a topic of JMS or AMQP. */
     String topicOwner();
 
+    /** Whether the subscription has ended or this node is no longer the leader. */
+    boolean isClosed();
+
     /**
      * Waits until there are messages, and takes up to {@code most} of them under a lease of this long. None means that no more will
      * come: the subscription has ended, or this node leads no longer.
@@ -31,6 +34,9 @@ public interface PushQueue {
 
     /** The message was not posted at all: it comes again at once, and this attempt does not count. */
     CompletionStage<Void> giveBack(PushMessage message);
+
+    /** The endpoint has asked for a pause. The message returns to its place in the queue, and this attempt does not count. */
+    CompletionStage<Void> releaseThrottled(PushMessage message);
 
     /**
      * The endpoint did not take the message in the end. It goes to the dead-letter queue of the subscription, else to the dead-letter

@@ -120,7 +120,7 @@ public final class Queues {
     /** The topics beside these queues, as the same caller may use them; with 6000/10050 while no broker is active on this node. */
     public Topics topics() {
         var broker = broker();
-        return new Topics(broker.topics(), limits, new Account() {
+        return new Topics(broker.topics(), limits, broker.level(), new Account() {
             @Override
             public String id() {
                 return account.orElse("");

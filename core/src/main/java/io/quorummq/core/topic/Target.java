@@ -10,8 +10,20 @@ public sealed interface Target {
     /** What CMQ calls the endpoint. */
     String endpoint();
 
-    /** Each message becomes a new one of this queue. */
-    record OfQueue(QueueName queue) implements Target {
+    /** CMQ's {@code notifyStrategy}. */
+    RetryPolicy retries();
+
+    /**
+     * Each message becomes a new one of this queue.
+     *
+     * @param retries only stored and reported: the copy is part of the publish, so it is never retried
+     */
+    record OfQueue(QueueName queue, RetryPolicy retries) implements Target {
+        /** With the default policy. */
+        public OfQueue(QueueName queue) {
+            this(queue, RetryPolicy.EXPONENTIAL_DECAY_RETRY);
+        }
+
         @Override
         public String endpoint() {
             return queue.value();
@@ -30,7 +42,7 @@ public sealed interface Target {
             RetryPolicy retries,
             ContentFormat format,
             Optional<QueueName> deadLetterQueue,
-            Optional<String> signatureKey,
+            Optional<SignatureKey> signatureKey,
             boolean ordered)
             implements Target {
         /** Gets its messages as fast as it takes them, in any order. */
@@ -39,7 +51,7 @@ public sealed interface Target {
                 RetryPolicy retries,
                 ContentFormat format,
                 Optional<QueueName> deadLetterQueue,
-                Optional<String> signatureKey) {
+                Optional<SignatureKey> signatureKey) {
             this(uri, retries, format, deadLetterQueue, signatureKey, false);
         }
 

@@ -2,6 +2,7 @@
 package io.quorummq.core.topic;
 
 import io.quorummq.core.CmqError;
+import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.Limits;
 import io.quorummq.core.Page;
 import io.quorummq.core.Permission;
@@ -23,12 +24,14 @@ public final class Topics {
 
     private final TopicBroker broker;
     private final Limits limits;
+    private final FeatureLevel level;
     private final Account account;
 
     /** The topics of this broker as this caller may use them. */
-    public Topics(TopicBroker broker, Limits limits, Account account) {
+    public Topics(TopicBroker broker, Limits limits, FeatureLevel level, Account account) {
         this.broker = broker;
         this.limits = limits;
+        this.level = level;
         this.account = account;
     }
 
@@ -240,18 +243,26 @@ public final class Topics {
         return maxMessageBytes;
     }
 
-    /** The target with its queues as they are spelled. */
+    /** The target with its queues as they are spelled, and with nothing that a node of the cluster's feature level cannot use. */
     private Target checked(Target target) {
+        var isUpgraded = level.allows(FeatureLevel.OWNERSHIP);
         if (target instanceof Target.OfQueue ofQueue) {
-            return new Target.OfQueue(account.target(ofQueue.queue()));
+            var queue = account.target(ofQueue.queue());
+            return isUpgraded ? new Target.OfQueue(queue, ofQueue.retries()) : new Target.OfQueue(queue);
         }
         var http = (Target.OfHttp) target;
+        if (!isUpgraded && http.uri().getHost() == null) {
+            throw CmqError.ILLEGAL_ENDPOINT.because(
+                    "endpoint",
+                    http.uri(),
+                    "a host name of ASCII letters, digits and hyphens until every node is upgraded");
+        }
         return new Target.OfHttp(
                 http.uri(),
                 http.retries(),
                 http.format(),
                 http.deadLetterQueue().map(account::target),
-                http.signatureKey(),
+                http.signatureKey().map(key -> isUpgraded ? key : new SignatureKey(key.text(), false)),
                 http.ordered());
     }
 

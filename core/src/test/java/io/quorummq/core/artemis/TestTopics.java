@@ -12,6 +12,7 @@ import io.quorummq.core.topic.ContentFormat;
 import io.quorummq.core.topic.FilterType;
 import io.quorummq.core.topic.PublishedMessage;
 import io.quorummq.core.topic.RetryPolicy;
+import io.quorummq.core.topic.SignatureKey;
 import io.quorummq.core.topic.Subscription;
 import io.quorummq.core.topic.SubscriptionFilter;
 import io.quorummq.core.topic.SubscriptionName;
@@ -32,22 +33,23 @@ import java.util.function.Supplier;
 /** The topics of an engine, for a caller who may do everything. */
 record TestTopics(TestEngine engine) {
     Topics domain() {
-        return new Topics(engine.broker().topics(), Limits.DEFAULT, new Account() {
-            @Override
-            public String id() {
-                return "";
-            }
+        return new Topics(
+                engine.broker().topics(), Limits.DEFAULT, engine.broker().level(), new Account() {
+                    @Override
+                    public String id() {
+                        return "";
+                    }
 
-            @Override
-            public QueueName target(QueueName name) {
-                return name;
-            }
+                    @Override
+                    public QueueName target(QueueName name) {
+                        return name;
+                    }
 
-            @Override
-            public <T> CompletionStage<T> inTurn(Supplier<CompletionStage<T>> change) {
-                return change.get();
-            }
-        });
+                    @Override
+                    public <T> CompletionStage<T> inTurn(Supplier<CompletionStage<T>> change) {
+                        return change.get();
+                    }
+                });
     }
 
     Topic create(String topic) {
@@ -74,7 +76,7 @@ record TestTopics(TestEngine engine) {
                 RetryPolicy.BACKOFF_RETRY,
                 ContentFormat.SIMPLIFIED,
                 Optional.empty(),
-                Optional.of("signed"));
+                Optional.of(SignatureKey.of("signed")));
         return subscribe(topic, name, target, SubscriptionFilter.ALL);
     }
 

@@ -8,10 +8,19 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.Page;
+import io.quorummq.core.message.QueueName;
 import io.quorummq.core.queue.QueueAttributes;
+import io.quorummq.core.topic.ContentFormat;
+import io.quorummq.core.topic.RetryPolicy;
+import io.quorummq.core.topic.SignatureKey;
+import io.quorummq.core.topic.Subscription;
+import io.quorummq.core.topic.SubscriptionFilter;
 import io.quorummq.core.topic.SubscriptionName;
+import io.quorummq.core.topic.Target;
 import io.quorummq.core.topic.TopicName;
+import java.net.URI;
 import java.nio.file.Path;
+import java.util.Optional;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.junit.jupiter.api.AfterAll;
@@ -55,6 +64,47 @@ class TopicTest {
         assertThat(engine.take("all", 2)).containsExactly("goal", "result");
         assertThat(engine.take("sport", 1)).containsExactly("goal");
         assertThat(engine.take("politics", 1)).containsExactly("result");
+    }
+
+    @Test
+    void encodedKeysQueueStrategiesAndUnusualHostsAreStoredFromFeatureLevelFour() {
+        topics.create("levels");
+        engine.create("levels-queue", QueueAttributes.DEFAULT);
+        var queue = new Target.OfQueue(new QueueName("levels-queue"), RetryPolicy.BACKOFF_RETRY);
+        var signed = httpTarget("http://127.0.0.1/", SignatureKey.of("whsec_a2V5"));
+        var underscore = httpTarget("http://my_service/", SignatureKey.of("key"));
+        engine.featureLevel(FeatureLevel.TOPICS);
+        try {
+            subscribeToLevels("a", queue);
+            subscribeToLevels("b", signed);
+            assertThatThrownBy(() -> subscribeToLevels("c", underscore))
+                    .hasMessageContaining("until every node is upgraded");
+        } finally {
+            engine.featureLevel(Integer.MAX_VALUE);
+        }
+        subscribeToLevels("d", queue);
+        subscribeToLevels("e", signed);
+        subscribeToLevels("f", underscore);
+
+        engine.restart();
+
+        assertThat(topics.domain().subscriptions(topics.domain().get(new TopicName("levels"))))
+                .extracting(Subscription::target)
+                .containsExactly(
+                        new Target.OfQueue(queue.queue()),
+                        httpTarget("http://127.0.0.1/", new SignatureKey("whsec_a2V5", false)),
+                        queue,
+                        signed,
+                        underscore);
+    }
+
+    private void subscribeToLevels(String name, Target target) {
+        topics.subscribe("levels", name, target, SubscriptionFilter.ALL);
+    }
+
+    private static Target httpTarget(String url, SignatureKey key) {
+        return new Target.OfHttp(
+                URI.create(url), RetryPolicy.BACKOFF_RETRY, ContentFormat.JSON, Optional.empty(), Optional.of(key));
     }
 
     @Test

@@ -108,7 +108,7 @@ public final class Node implements AutoCloseable {
             member.offer(new ForwardingService(requests::forwarded));
             cmq = new CmqHttpServer(rest, requests, member.credentials(), wall);
             pusher = new Pusher(
-                    rest.pushAllowedNetworks(),
+                    rest.push(),
                     new OwnAddresses(shard::hosts),
                     budget,
                     shard.queueClock(),

@@ -2,13 +2,13 @@
 package io.quorummq.rest.action.subscription;
 
 import io.quorummq.core.CmqError;
+import io.quorummq.rest.push.PushUrl;
 import java.net.URI;
 import java.net.URISyntaxException;
 
 /** What the form of an HTTP endpoint must be; whether it may be called is decided when it is called. */
 final class HttpEndpoint {
     private static final int LENGTH_MAX = 500;
-    private static final int PORT_MAX = 65_535;
     private static final String ALLOWED = "http://host:port/path or https://host:port/path";
 
     private HttpEndpoint() {}
@@ -26,20 +26,19 @@ final class HttpEndpoint {
             throw CmqError.ENDPOINT_FORMAT.because("endpoint", endpoint, ALLOWED);
         }
         try {
-            var uri = new URI(endpoint).parseServerAuthority();
-            if (uri.getRawUserInfo() != null) {
-                throw CmqError.ILLEGAL_ENDPOINT.because(
-                        "endpoint", uri.getHost(), "no user and password before the host");
+            var uri = new URI(endpoint);
+            var authority = String.valueOf(uri.getRawAuthority());
+            if (authority.contains("@")) {
+                var host = authority.substring(authority.lastIndexOf('@') + 1).replaceFirst(":\\d*$", "");
+                throw CmqError.ILLEGAL_ENDPOINT.because("endpoint", host, "no user and password before the host");
             }
-            if (uri.getHost() != null
-                    && uri.getPort() != 0
-                    && uri.getPort() <= PORT_MAX
-                    && uri.getRawFragment() == null) {
-                return uri;
-            }
-        } catch (URISyntaxException refusedBelow) {
+            PushUrl.of(uri);
+            return uri;
+        } catch (URISyntaxException malformed) {
             // the parser's words would say less than an example
+            throw CmqError.ILLEGAL_ENDPOINT.because("endpoint", endpoint, ALLOWED);
+        } catch (IllegalArgumentException unusable) {
+            throw CmqError.ILLEGAL_ENDPOINT.because("endpoint", endpoint, String.valueOf(unusable.getMessage()));
         }
-        throw CmqError.ILLEGAL_ENDPOINT.because("endpoint", endpoint, ALLOWED);
     }
 }

@@ -5,6 +5,7 @@ import io.quorummq.core.CmqError;
 import io.quorummq.core.message.QueueName;
 import io.quorummq.core.topic.ContentFormat;
 import io.quorummq.core.topic.RetryPolicy;
+import io.quorummq.core.topic.SignatureKey;
 import io.quorummq.core.topic.Target;
 import io.quorummq.rest.action.Params;
 import java.util.Arrays;
@@ -57,7 +58,7 @@ public final class TargetParams {
                         named(ContentFormat.values(), "notifyContentFormat", given, CmqError.NOTIFY_CONTENT_FORMAT));
         return target instanceof Target.OfHttp http
                 ? changed(http, retries, format, params)
-                : changed((Target.OfQueue) target, format, params);
+                : changed((Target.OfQueue) target, retries, format, params);
     }
 
     private static Target changed(
@@ -74,7 +75,7 @@ public final class TargetParams {
                 isNone(params, "signatureKey")
                         ? Optional.empty()
                         : params.text("signatureKey")
-                                .map(TargetParams::signatureKey)
+                                .map(given -> signatureKey(given, http))
                                 .or(http::signatureKey),
                 params.integer("ordered").stream()
                         .mapToObj(TargetParams::isOrdered)
@@ -90,7 +91,8 @@ public final class TargetParams {
     }
 
     /** The SDKs send the format JSON where the caller chose none: it is passed over, and the queue gets the body alone. */
-    private static Target changed(Target.OfQueue queue, Optional<ContentFormat> format, Params params) {
+    private static Target changed(
+            Target.OfQueue queue, Optional<RetryPolicy> retries, Optional<ContentFormat> format, Params params) {
         if (format.filter(given -> given != ContentFormat.JSON && given != ContentFormat.SIMPLIFIED)
                 .isPresent()) {
             throw CmqError.QUEUE_TAKES_SIMPLIFIED.because("notifyContentFormat", format.get(), "SIMPLIFIED");
@@ -100,9 +102,9 @@ public final class TargetParams {
                 throw CmqError.PARAMETERS_ERROR.because("protocol", QUEUE, "http, for a " + name);
             }
         }
-        return params.text("endpoint")
-                .map(name -> new Target.OfQueue(queue(name)))
-                .orElse(queue);
+        return new Target.OfQueue(
+                params.text("endpoint").map(TargetParams::queue).orElse(queue.queue()),
+                retries.orElse(queue.retries()));
     }
 
     /** What CMQ calls the kind of target. */
@@ -114,14 +116,16 @@ public final class TargetParams {
     static void add(Target target, Map<String, Object> members) {
         members.put("protocol", protocol(target));
         members.put("endpoint", target.endpoint());
+        members.put("notifyStrategy", target.retries().name());
         if (target instanceof Target.OfHttp http) {
-            members.put("notifyStrategy", http.retries().name());
             members.put("notifyContentFormat", http.format().name());
             http.deadLetterQueue().ifPresent(queue -> members.put("deadLetterQueueName", queue.value()));
             members.put("signed", http.signatureKey().isPresent() ? 1 : 0);
+            if (http.signatureKey().filter(SignatureKey::isEncoded).isPresent()) {
+                members.put("signatureKeyEncoding", "base64");
+            }
             members.put("ordered", http.ordered() ? 1 : 0);
         } else {
-            members.put("notifyStrategy", RetryPolicy.EXPONENTIAL_DECAY_RETRY.name());
             members.put("notifyContentFormat", ContentFormat.SIMPLIFIED.name());
         }
     }
@@ -138,7 +142,8 @@ public final class TargetParams {
         return params.text(name).filter(NONE::equalsIgnoreCase).isPresent();
     }
 
-    private static String signatureKey(String key) {
+    /** Setting the current key again, as every import of definitions does, must not change the signatures. */
+    private static SignatureKey signatureKey(String key, Target.OfHttp current) {
         if (key.length() > KEY_LENGTH_MAX || key.chars().anyMatch(c -> c <= ' ' || c > '~')) {
             // without the key: refusals are logged
             throw CmqError.OUT_OF_RANGE.because(
@@ -146,7 +151,7 @@ public final class TargetParams {
                     key.length() + " characters",
                     "1 to " + KEY_LENGTH_MAX + " visible ASCII characters, or none");
         }
-        return key;
+        return current.signatureKey().filter(now -> now.text().equals(key)).orElseGet(() -> SignatureKey.of(key));
     }
 
     private static <T extends Enum<T>> T named(T[] all, String parameter, String given, CmqError error) {

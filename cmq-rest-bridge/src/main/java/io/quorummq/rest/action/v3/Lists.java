@@ -46,17 +46,19 @@ record Lists(Models models, Params params) {
     Reply subscriptions() {
         var topics = models.queues().topics();
         var isOfQueue = params.oneOf("queryType", "topic", "queue").equals("queue");
-        var target = isOfQueue
-                ? new Target.OfQueue(models.queues()
+        var queue = isOfQueue
+                ? models.queues()
                         .getToShow(params.queueName("queueName"))
                         .queue()
-                        .name())
+                        .name()
                 : null;
         var isWanted = filters("subscriptionName");
         var all = (isOfQueue ? topics.seen() : List.of(topics.get(params.topicName())))
                 .stream()
                         .flatMap(topic -> topics.subscriptions(topic).stream())
-                        .filter(one -> (target == null || target.equals(one.target()))
+                        .filter(one -> (queue == null
+                                        || (one.target() instanceof Target.OfQueue target
+                                                && target.queue().equals(queue)))
                                 && isWanted.test(one.name().value()))
                         .toList();
         return reply(

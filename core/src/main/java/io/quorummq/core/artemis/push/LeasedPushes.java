@@ -220,8 +220,17 @@ final class LeasedPushes implements PushQueue {
     }
 
     private CompletionStage<Void> giveBack(ReceiptHandle handle) {
+        return release(handle, "not posted");
+    }
+
+    @Override
+    public CompletionStage<Void> releaseThrottled(PushMessage message) {
+        return release(message.handle(), "the endpoint asked for a pause");
+    }
+
+    private CompletionStage<Void> release(ReceiptHandle handle, String reason) {
         return settle(handle, ref -> {
-            gate.trace().returned(ref, "not posted");
+            gate.trace().returned(ref, reason);
             ref.decrementDeliveryCount();
             gate.leases().remember(ref, 0);
             gate.addSorted(ref, true);
@@ -349,8 +358,8 @@ final class LeasedPushes implements PushQueue {
         return CompletableFuture.allOf(settled.toArray(CompletableFuture<?>[]::new));
     }
 
-    /** Whether the subscription has ended. */
-    boolean isClosed() {
+    @Override
+    public boolean isClosed() {
         return gate.isClosed();
     }
 }

@@ -7,6 +7,7 @@ import io.quorummq.core.topic.BindingKey;
 import io.quorummq.core.topic.ContentFormat;
 import io.quorummq.core.topic.FilterType;
 import io.quorummq.core.topic.RetryPolicy;
+import io.quorummq.core.topic.SignatureKey;
 import io.quorummq.core.topic.Subscription;
 import io.quorummq.core.topic.SubscriptionFilter;
 import io.quorummq.core.topic.SubscriptionName;
@@ -22,6 +23,7 @@ import org.apache.activemq.artemis.core.persistence.StorageManager;
 /** What is stored of topics and subscriptions; every change is durable on return. */
 final class TopicRecords {
     private static final String ENDED = "ended";
+    private static final String KEY_ENCODED = "signatureKeyEncoded";
 
     private final KeyValueRecords topics;
     private final KeyValueRecords subscriptions;
@@ -102,12 +104,17 @@ final class TopicRecords {
     private static void put(Fields fields, Target target) {
         if (target instanceof Target.OfQueue ofQueue) {
             fields.put("queue", ofQueue.queue().address());
+            if (ofQueue.retries() != RetryPolicy.EXPONENTIAL_DECAY_RETRY) {
+                fields.put("retries", ofQueue.retries().name());
+            }
         } else if (target instanceof Target.OfHttp http) {
             fields.put("uri", http.uri().toString())
                     .put("retries", http.retries().name())
                     .put("format", http.format().name());
             http.deadLetterQueue().ifPresent(queue -> fields.put("deadLetterQueue", queue.address()));
-            http.signatureKey().ifPresent(key -> fields.put("signatureKey", key));
+            http.signatureKey()
+                    .ifPresent(key -> fields.put("signatureKey", key.text())
+                            .put(KEY_ENCODED, key.isEncoded() ? List.of("true") : List.of()));
             if (http.ordered()) {
                 fields.put("ordered", "true");
             }
@@ -129,14 +136,18 @@ final class TopicRecords {
     private static Target target(Fields fields) {
         var queue = fields.find("queue");
         if (queue.isPresent()) {
-            return new Target.OfQueue(QueueName.at(queue.get()).orElseThrow());
+            return new Target.OfQueue(
+                    QueueName.at(queue.get()).orElseThrow(),
+                    fields.find("retries").map(RetryPolicy::valueOf).orElse(RetryPolicy.EXPONENTIAL_DECAY_RETRY));
         }
         return new Target.OfHttp(
                 URI.create(fields.get("uri")),
                 RetryPolicy.valueOf(fields.get("retries")),
                 ContentFormat.valueOf(fields.get("format")),
                 fields.find("deadLetterQueue").flatMap(QueueName::at),
-                fields.find("signatureKey"),
+                fields.find("signatureKey")
+                        .map(key ->
+                                new SignatureKey(key, fields.find(KEY_ENCODED).isPresent())),
                 fields.find("ordered").isPresent());
     }
 

@@ -1,0 +1,64 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.rest.push;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.eclipse.jetty.http.HttpDateTime;
+import org.eclipse.jetty.http.HttpFields;
+import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.http.HttpStatus;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The final response of an endpoint.
+ *
+ * @param retryAfter how long the endpoint asks the subscription to pause, within the limits
+ */
+record PushResponse(int status, Optional<Duration> retryAfter) {
+    /** A pause costs no attempt, so without a minimum the same message would be posted in a tight loop. */
+    private static final long PAUSE_SECONDS_MIN = 1;
+
+    private static final long PAUSE_SECONDS_MAX = 3600;
+    private static final Pattern SECONDS = Pattern.compile("\\d+");
+
+    /** Reads {@code Retry-After} of the statuses 429 and 503, and ignores a malformed one. */
+    static PushResponse of(int status, HttpFields headers, Instant now) {
+        var retryAfter = headers.get(HttpHeader.RETRY_AFTER);
+        if (retryAfter == null
+                || (status != HttpStatus.TOO_MANY_REQUESTS_429 && status != HttpStatus.SERVICE_UNAVAILABLE_503)) {
+            return new PushResponse(status, Optional.empty());
+        }
+        if (SECONDS.matcher(retryAfter).matches()) {
+            return new PushResponse(status, Optional.of(limited(Double.parseDouble(retryAfter))));
+        }
+        // The endpoint's own Date header cancels out the difference between its clock and ours.
+        var sent = date(headers.get(HttpHeader.DATE)).orElse(now);
+        return new PushResponse(
+                status,
+                date(retryAfter)
+                        .map(until -> limited(Duration.between(sent, until).toMillis() / 1000.0)));
+    }
+
+    private static Optional<Instant> date(@Nullable String header) {
+        var millis = header == null ? -1 : HttpDateTime.parseToEpoch(header);
+        return millis < 0 ? Optional.empty() : Optional.of(Instant.ofEpochMilli(millis));
+    }
+
+    private static Duration limited(double seconds) {
+        return Duration.ofSeconds(Math.max(PAUSE_SECONDS_MIN, Math.min(PAUSE_SECONDS_MAX, (long) Math.ceil(seconds))));
+    }
+
+    boolean isSuccess() {
+        return HttpStatus.isSuccess(status);
+    }
+
+    @Override
+    public String toString() {
+        return "status " + status
+                + retryAfter
+                        .map(pause -> " with Retry-After, pausing for " + pause.toSeconds() + " s")
+                        .orElse("");
+    }
+}

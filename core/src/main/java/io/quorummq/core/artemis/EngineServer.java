@@ -14,6 +14,7 @@ import io.quorummq.core.artemis.commit.XaOwners;
 import io.quorummq.core.artemis.consumer.ReturningConsumers;
 import io.quorummq.core.artemis.consumer.UnreadableMessages;
 import io.quorummq.core.artemis.convert.Attempts;
+import io.quorummq.core.artemis.convert.ClassicDuplicates;
 import io.quorummq.core.artemis.convert.ConvertingCallback;
 import io.quorummq.core.artemis.convert.LargeConversions;
 import io.quorummq.core.artemis.convert.RequestIds;
@@ -22,6 +23,7 @@ import io.quorummq.core.artemis.message.BodySize;
 import io.quorummq.core.artemis.paging.PagingMemory;
 import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.queue.GateQueueFactory;
+import io.quorummq.core.artemis.rewind.RewindEngine;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
 import io.quorummq.core.artemis.security.OpenWireClients;
 import io.quorummq.core.artemis.selector.SelectorDepth;
@@ -83,6 +85,7 @@ final class EngineServer extends SessionServer {
     private final RequestIds requestIds = new RequestIds();
     private final ReturningConsumers returning;
     private final LargeConversions conversions;
+    private final ClassicDuplicates duplicates;
     private final QueueLookup lookup;
     private final DeclaredQueues declared = new DeclaredQueues(this);
     private final Attempts attempts = new Attempts(() -> !isStarted(), LeftLinks::failedAtFirst);
@@ -100,6 +103,8 @@ final class EngineServer extends SessionServer {
         this.context = context;
         this.repeatedSends = new RepeatedSends(this, answers, context.budget(), context.clock());
         this.conversions = new LargeConversions(new BodySize(context.budget()).convertedBytesMax(), BodySize::of);
+        this.duplicates =
+                new ClassicDuplicates(ref -> context.part(RewindEngine.class).isRewound(ref));
         this.paging = new PagingMemory(context.budget(), this::getScheduledPool);
         this.lookup = new QueueLookup(this, context.queues());
         this.unreadable = new UnreadableMessages(this, context.clock());
@@ -285,7 +290,8 @@ final class EngineServer extends SessionServer {
 
     @Override
     SessionCallback around(SessionCallback callback) {
-        return new ConvertingCallback(callback, unreadable, requestIds, attempts, returning::keep, conversions);
+        return new ConvertingCallback(
+                callback, unreadable, requestIds, attempts, returning::keep, conversions, duplicates);
     }
 
     /** Core consumers whose queue was deleted. */

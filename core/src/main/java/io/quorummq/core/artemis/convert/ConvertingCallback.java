@@ -25,6 +25,7 @@ public final class ConvertingCallback implements SessionCallback {
     private final Attempts attempts;
     private final Predicate<ServerConsumer> kept;
     private final LargeConversions conversions;
+    private final ClassicDuplicates duplicates;
     private final Form form;
     private final BrowserEnds browserEnds = new BrowserEnds();
 
@@ -39,7 +40,9 @@ public final class ConvertingCallback implements SessionCallback {
             RequestIds ids,
             Attempts attempts,
             Predicate<ServerConsumer> kept,
-            LargeConversions conversions) {
+            LargeConversions conversions,
+            ClassicDuplicates duplicates) {
+        this.duplicates = duplicates;
         this.conversions = conversions;
         this.kept = kept;
         this.session = session;
@@ -63,7 +66,7 @@ public final class ConvertingCallback implements SessionCallback {
     private int send(MessageReference ref, Message stored, ServerConsumer consumer, int deliveryCount) {
         MessageReference shown;
         try {
-            shown = shown(ref, stored, form.of(stored, consumer));
+            shown = duplicates.forDelivery(shown(ref, stored, form.of(stored, consumer)), consumer, session);
         } catch (Exception | StackOverflowError e) {
             setAside.setAside(consumer, ref, e);
             return 0;

@@ -1,12 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue;
 
+import io.quorummq.core.artemis.convert.ClassicDuplicates;
 import io.quorummq.core.artemis.deadletter.DeadLetters;
 import io.quorummq.core.artemis.deadletter.QueueRules;
 import io.quorummq.core.artemis.delay.DelayEngine;
 import io.quorummq.core.artemis.lease.Leases;
 import io.quorummq.core.artemis.message.MessageMapper;
 import io.quorummq.core.visibility.Lease;
+import java.util.List;
 import java.util.concurrent.Callable;
 import org.apache.activemq.artemis.api.core.ActiveMQIllegalStateException;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
@@ -115,6 +117,13 @@ final class Redelivery {
      * @return whether it was moved
      */
     boolean reject(MessageReference ref) throws Exception {
+        if (ClassicDuplicates.takeRejection(ref)) {
+            ref.decrementDeliveryCount(); // the application has not seen this delivery
+            if (queue.checkRedelivery(ref, context.now(), true).getA()) {
+                queue.addSorted(List.of(ref), false);
+            }
+            return false;
+        }
         try {
             if (isMovedAsRejected(ref)) {
                 return true;

@@ -51,6 +51,9 @@ public final class RewindEngine implements EnginePart, ActiveMQServerQueuePlugin
     /** Those that keep something, or are to: the others, which may be many, are not looked at each second. */
     private final Map<Long, PageRetention> inUse = new ConcurrentHashMap<>();
 
+    /** For each queue that this leader has rewound, the id below which its messages may have been delivered before. */
+    private final Map<Long, Long> rewoundBelow = new ConcurrentHashMap<>();
+
     private final Set<Long> orphans = new HashSet<>();
     private volatile boolean isLoaded;
     private @Nullable ScheduledFuture<?> next;
@@ -201,7 +204,16 @@ public final class RewindEngine implements EnginePart, ActiveMQServerQueuePlugin
 
     /** Has everything come again that was produced since then; completes when that is durable. */
     public CompletionStage<Void> rewind(GateQueue queue, Instant since, String client) {
-        return new Rewind(server, queue, retentionOf(queue), since.toEpochMilli()).run(client);
+        var rewind = new Rewind(server, queue, retentionOf(queue), since.toEpochMilli());
+        rewoundBelow.put(queue.getID(), server.getStorageManager().generateID());
+        return rewind.run(client);
+    }
+
+    /** Whether the message was in its queue when this leader last rewound that queue. */
+    public boolean isRewound(MessageReference ref) {
+        return !rewoundBelow.isEmpty()
+                && ref.isPaged()
+                && ref.getMessageID() < rewoundBelow.getOrDefault(ref.getQueue().getID(), 0L);
     }
 
     /** What {@link #rewind} would bring back. */
@@ -247,6 +259,7 @@ public final class RewindEngine implements EnginePart, ActiveMQServerQueuePlugin
             boolean removeConsumers,
             boolean autoDeleteAddress) {
         inUse.remove(queue.getID());
+        rewoundBelow.remove(queue.getID());
         var retention = retentions.remove(queue.getID());
         if (retention != null) {
             try {

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.security;
 
+import io.quorummq.core.artemis.convert.ClassicDuplicates;
 import io.quorummq.core.artemis.decode.UnsafeMessages;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
@@ -53,6 +54,7 @@ public final class OpenWireClients {
                 }
                 prefixClientId(arguments[0]);
                 unsafe.interceptOpenWire(arguments[0]);
+                ClassicDuplicates.inspect(arguments[0]);
                 yield true;
             }
             case "equals" -> proxy == arguments[0];

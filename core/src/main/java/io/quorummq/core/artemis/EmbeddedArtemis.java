@@ -43,6 +43,7 @@ import io.quorummq.core.artemis.send.MemoryAlarmRule;
 import io.quorummq.core.artemis.send.SendLimits;
 import io.quorummq.core.artemis.send.SenderRules;
 import io.quorummq.core.artemis.state.ClientStateLimits;
+import io.quorummq.core.artemis.stomp.StompConnections;
 import io.quorummq.core.artemis.storage.PageTransactionCleaner;
 import io.quorummq.core.artemis.storage.Storage;
 import io.quorummq.core.artemis.tenant.TenantEngine;
@@ -164,6 +165,8 @@ public final class EmbeddedArtemis implements AutoCloseable {
                 new CommittedSends(),
                 new FederatedMessages(server),
                 incomingFlow,
+                new StompConnections(
+                        context.part(LimitEngine.class), incomingFlow.frameBytesMax(), sendLimits::storesAsSent),
                 new AmqpConnections(
                         Refusals::refuse,
                         settings.readCoalescing(),

@@ -13,6 +13,7 @@ import org.apache.activemq.artemis.core.protocol.core.Packet;
 import org.apache.activemq.artemis.core.protocol.core.impl.RemotingConnectionImpl;
 import org.apache.activemq.artemis.core.protocol.core.impl.wireformat.SessionSendContinuationMessage;
 import org.apache.activemq.artemis.core.protocol.core.impl.wireformat.SessionSendMessage;
+import org.apache.activemq.artemis.core.protocol.stomp.StompConnection;
 import org.apache.activemq.artemis.core.remoting.impl.netty.NettyConnection;
 import org.apache.activemq.artemis.core.server.ServerSession;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerConnectionPlugin;
@@ -68,7 +69,7 @@ public final class IncomingFlow implements ActiveMQServerConnectionPlugin, Inter
         return switch (connection.getProtocolName()) {
             case OpenWire.PROTOCOL -> new OpenWireInput(connection, pipeline);
             case "MQTT" -> new MqttInput(connection, pipeline);
-            case "STOMP" -> new StompInput(connection);
+            case "STOMP" -> new StompInput((StompConnection) connection);
             default -> null;
         };
     }

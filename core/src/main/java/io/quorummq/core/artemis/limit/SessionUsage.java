@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.apache.activemq.artemis.core.protocol.stomp.StompConnection;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.protocol.amqp.broker.ActiveMQProtonRemotingConnection;
 import org.jspecify.annotations.Nullable;
@@ -46,8 +47,8 @@ public final class SessionUsage {
 
     /** @param isOfClient false for the session that Artemis creates for each OpenWire connection */
     synchronized void open(boolean isOfClient) throws LimitExceededException {
-        if (ErrorFrames.STOMP.equals(protocol)) {
-            StompSessions.closeFinished(connection.connection());
+        if (connection.connection() instanceof StompConnection stomp) {
+            StompSessions.closeFinished(stomp);
         }
         try {
             countSession();

@@ -10,6 +10,7 @@ import java.io.PrintWriter;
 import java.net.URI;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +42,11 @@ final class Banner {
         }
         for (var acceptor : node.acceptors()) {
             out.printf("  %-9s  %s%n", acceptor.name(), ClientAddress.of(acceptor));
+        }
+        for (var protocol : List.of("STOMP", "MQTT")) {
+            for (var acceptor : node.acceptorsOf(protocol)) {
+                out.printf("  %-9s  %s%n", protocol, ClientAddress.of(acceptor, protocol));
+            }
         }
         out.println("  admin      " + ClientAddress.of(node.adminEndpoint()));
         out.println("  console    "

@@ -3,6 +3,7 @@ package io.quorummq.cli;
 
 import io.quorummq.core.artemis.BrokerConfiguration.Acceptor;
 import java.net.URI;
+import java.util.Locale;
 import java.util.Set;
 
 /** Writes where a node listens as a client on the same machine takes it. */
@@ -23,6 +24,12 @@ final class ClientAddress {
             return (acceptor.isTls() ? "amqps://" : "amqp://") + place;
         }
         return "tcp://" + place + (acceptor.isTls() ? "?sslEnabled=true" : "");
+    }
+
+    /** A port for STOMP or MQTT, such as {@code mqtt://127.0.0.1:1883}. */
+    static String of(Acceptor acceptor, String protocol) {
+        return protocol.toLowerCase(Locale.ROOT) + (acceptor.isTls() ? "s" : "") + "://" + host(acceptor.host()) + ":"
+                + acceptor.port();
     }
 
     private static String host(String host) {

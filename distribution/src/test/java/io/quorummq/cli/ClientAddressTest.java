@@ -27,6 +27,14 @@ final class ClientAddressTest {
     }
 
     @Test
+    void stompAndMqttHaveTheirOwnSchemes() {
+        assertThat(ClientAddress.of(new Acceptor("a", "0.0.0.0", 7, false, false), "STOMP"))
+                .isEqualTo("stomp://127.0.0.1:7");
+        assertThat(ClientAddress.of(new Acceptor("a", "node1", 7, true, false), "MQTT"))
+                .isEqualTo("mqtts://node1:7");
+    }
+
+    @Test
     void anEndpointOnAllAddressesIsWrittenAsOneThatCanBeCalled() {
         assertThat(ClientAddress.of(URI.create("http://0.0.0.0:8080"))).isEqualTo("http://127.0.0.1:8080");
         assertThat(ClientAddress.of(URI.create("https://[::1]:8080"))).isEqualTo("https://[::1]:8080");

@@ -42,6 +42,12 @@ record AcceptorProtocols(Set<String> known) {
                 .toList();
     }
 
+    /** Whether the acceptor serves this protocol. */
+    static boolean serves(TransportConfiguration acceptor, String protocol) {
+        var named = named(acceptor);
+        return named.isEmpty() || named.contains(protocol);
+    }
+
     /**
      * Takes out of the lists what nobody speaks here. An acceptor with nothing left is taken out itself: Artemis would open it for
      * everything.

@@ -283,6 +283,15 @@ public final class BrokerConfiguration {
                 .toList();
     }
 
+    /** The endpoints that serve this protocol, such as {@code STOMP}. */
+    public List<Acceptor> acceptorsOf(String protocol) {
+        return artemis.getAcceptorConfigurations().stream()
+                .filter(acceptor -> acceptor.getParams().containsKey(TransportConstants.PORT_PROP_NAME))
+                .filter(acceptor -> AcceptorProtocols.serves(acceptor, protocol))
+                .map(BrokerConfiguration::acceptor)
+                .toList();
+    }
+
     private static Acceptor acceptor(TransportConfiguration configuration) {
         var params = configuration.getParams();
         return new Acceptor(

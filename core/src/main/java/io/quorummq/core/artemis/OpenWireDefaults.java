@@ -46,8 +46,7 @@ final class OpenWireDefaults {
     }
 
     private static boolean speaksOpenWire(TransportConfiguration acceptor) {
-        var named = AcceptorProtocols.named(acceptor);
         return NettyAcceptorFactory.class.getName().equals(acceptor.getFactoryClassName())
-                && (named.isEmpty() || named.contains(OpenWire.PROTOCOL));
+                && AcceptorProtocols.serves(acceptor, OpenWire.PROTOCOL);
     }
 }

@@ -208,6 +208,11 @@ public final class Node implements AutoCloseable {
         return configuration.acceptors();
     }
 
+    /** Where clients of this protocol connect. */
+    public List<Acceptor> acceptorsOf(String protocol) {
+        return configuration.acceptorsOf(protocol);
+    }
+
     /** Where health and metrics are. */
     public URI adminEndpoint() {
         return admin.endpoint();

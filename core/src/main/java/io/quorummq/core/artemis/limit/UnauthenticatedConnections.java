@@ -4,6 +4,7 @@ package io.quorummq.core.artemis.limit;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInitializer;
+import io.quorummq.core.artemis.handshake.DisabledProtocols;
 import io.quorummq.core.artemis.part.PrivateField;
 import io.quorummq.core.limit.Limit;
 import io.quorummq.core.limit.ResourceLimits;
@@ -53,6 +54,7 @@ final class UnauthenticatedConnections {
     /** Must be called before the acceptor opens. Artemis tells plugins of a socket only once it knows its protocol. */
     void watch(NettyAcceptor acceptor) {
         var protocols = acceptor.getProtocolHandler().getProtocolMap();
+        var disabled = new DisabledProtocols(acceptor.getName(), protocols.keySet(), clock);
         PrivateField.replace(
                 NettyAcceptor.class,
                 "protocolHandler",
@@ -65,7 +67,10 @@ final class UnauthenticatedConnections {
                             @Override
                             protected void initChannel(Channel channel) {
                                 channel.pipeline()
-                                        .addLast(new HandshakeSizeLimit(() -> connectionOf(channel) != null), decoder);
+                                        .addLast(
+                                                new HandshakeSizeLimit(() -> connectionOf(channel) != null),
+                                                disabled.newHandler(),
+                                                decoder);
                                 add(channel);
                             }
                         };

@@ -383,4 +383,15 @@ final class StompTest {
         anonymous.writeRaw(frame("CONNECT content-length:" + length, "x").replace("\n", "\r\n"));
         assertError(anonymous.response(), "A frame may have up to");
     }
+
+    @Test
+    void aTenantAtItsConnectionLimitIsToldSo() throws Exception {
+        var tenant = shared.tenant("maxConnections=1");
+        connect(Port.CORE, tenant, "1.2");
+
+        var response = open(Port.CORE).connect(tenant.id, "1.2", "");
+
+        assertThat(response.getAction()).isEqualTo("ERROR");
+        assertThat(response.getHeaders().get("message")).contains("maxConnections=1");
+    }
 }

@@ -355,7 +355,9 @@ public final class GateQueue extends QueueImpl implements Traced, DeadLetterSour
     @Override
     @SuppressWarnings("UnsynchronizedOverridesSynchronized")
     public boolean deleteReference(long id) throws Exception {
-        return purge.deleteKeptBack(id) || super.deleteReference(id) || hidden.deleteInBucket(id);
+        return purge.deleteKeptBack(id)
+                || DepageLock.takenFirst(this, () -> super.deleteReference(id))
+                || hidden.deleteInBucket(id);
     }
 
     /** The queue is not locked meanwhile. */

@@ -17,7 +17,6 @@ import org.apache.activemq.artemis.core.paging.PagingManager;
 import org.apache.activemq.artemis.core.paging.cursor.PageSubscription;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.Queue;
-import org.apache.activemq.artemis.core.server.impl.LastValueQueue;
 import org.apache.activemq.artemis.core.server.impl.QueueFactoryImpl;
 import org.jspecify.annotations.Nullable;
 
@@ -76,23 +75,8 @@ public final class GateQueueFactory extends QueueFactoryImpl {
 
     /** As Artemis creates it, but with limited read-ahead. */
     private Queue lastValueQueue(QueueConfiguration config, Filter filter, @Nullable PageSubscription pages) {
-        var queue =
-                new LastValueQueue(
-                        hasLastValueKey(config) ? config : config.setLastValueKey(Message.HDR_LAST_VALUE_NAME),
-                        filter,
-                        pages == null ? null : pages.getPagingStore(),
-                        limited(pages),
-                        scheduledExecutor,
-                        postOffice,
-                        storageManager,
-                        addressSettingsRepository,
-                        executorFactory.getExecutor(),
-                        server,
-                        this) {
-                    /** See {@link GateQueue#deleteQueue()}. */
-                    @Override
-                    public void deleteQueue() {}
-                };
+        var keyed = hasLastValueKey(config) ? config : config.setLastValueKey(Message.HDR_LAST_VALUE_NAME);
+        var queue = new EngineLastValueQueue(keyed, filter, limited(pages), server, this);
         server.getCriticalAnalyzer().add(queue);
         return queue;
     }

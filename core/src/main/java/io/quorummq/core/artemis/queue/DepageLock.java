@@ -1,0 +1,30 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.queue;
+
+import io.quorummq.core.artemis.part.PrivateField;
+import java.lang.invoke.VarHandle;
+import java.util.concurrent.Callable;
+import java.util.concurrent.locks.ReentrantLock;
+import org.apache.activemq.artemis.core.server.impl.QueueImpl;
+
+/**
+ * The lock under which Artemis reads a queue's pages. It must be taken before the queue's monitor, but
+ * {@link QueueImpl#deleteReference} takes it afterwards and so deadlocks with the thread that reads the pages.
+ */
+final class DepageLock {
+    private static final VarHandle LOCK = PrivateField.of(QueueImpl.class, "depageLock", ReentrantLock.class);
+
+    private DepageLock() {}
+
+    /** Runs an operation that takes the monitor and then the lock. The caller must not hold the monitor. */
+    static <T> T takenFirst(QueueImpl queue, Callable<T> operation) throws Exception {
+        var lock = (ReentrantLock) LOCK.get(queue);
+        lock.lock();
+        try {
+            return operation.call();
+        } finally {
+            lock.unlock();
+            queue.forceDelivery(); // a read that found the lock taken is not retried
+        }
+    }
+}

@@ -1,0 +1,43 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.queue;
+
+import org.apache.activemq.artemis.api.core.QueueConfiguration;
+import org.apache.activemq.artemis.core.filter.Filter;
+import org.apache.activemq.artemis.core.paging.cursor.PageSubscription;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.QueueFactory;
+import org.apache.activemq.artemis.core.server.impl.LastValueQueue;
+import org.jspecify.annotations.Nullable;
+
+/** Artemis' last-value queue, with the lock order that {@link DepageLock} describes. */
+final class EngineLastValueQueue extends LastValueQueue {
+    EngineLastValueQueue(
+            QueueConfiguration configuration,
+            @Nullable Filter filter,
+            @Nullable PageSubscription pages,
+            ActiveMQServer server,
+            QueueFactory factory) {
+        super(
+                configuration,
+                filter,
+                pages == null ? null : pages.getPagingStore(),
+                pages,
+                server.getScheduledPool(),
+                server.getPostOffice(),
+                server.getStorageManager(),
+                server.getAddressSettingsRepository(),
+                server.getExecutorFactory().getExecutor(),
+                server,
+                factory);
+    }
+
+    @Override
+    @SuppressWarnings("UnsynchronizedOverridesSynchronized")
+    public boolean deleteReference(long id) throws Exception {
+        return DepageLock.takenFirst(this, () -> super.deleteReference(id));
+    }
+
+    /** See {@link GateQueue#deleteQueue()}. */
+    @Override
+    public void deleteQueue() {}
+}

@@ -85,11 +85,12 @@ public final class DeletionRules implements ActiveMQServerQueuePlugin, ActiveMQS
     /** JMS and AMQP know no deletion of a queue; but Artemis' clients take any queue for the subscription that it has the name of. */
     private boolean endsSubscriptionsOnly(SecurityAuth client) {
         return client instanceof ServerSession session
-                && (session.getRemotingConnection() instanceof ActiveMQProtonRemotingConnection || isOfJms(session));
+                && (session.getRemotingConnection() instanceof ActiveMQProtonRemotingConnection
+                        || isOfJms(server, session));
     }
 
-    /** A core client says so of the first session of its connection. */
-    private boolean isOfJms(ServerSession session) {
+    /** Whether the session belongs to Artemis' JMS client, which marks only the first session of its connection. */
+    public static boolean isOfJms(ActiveMQServer server, ServerSession session) {
         return server.getSessions(session.getConnectionID().toString()).stream()
                 .anyMatch(any -> any.getMetaData(ClientSession.JMS_SESSION_IDENTIFIER_PROPERTY) != null);
     }

@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.session;
 
 import io.quorummq.core.CmqException;
+import io.quorummq.core.artemis.catalog.DeletionRules;
 import io.quorummq.core.artemis.half.JmsHalves;
 import io.quorummq.core.artemis.limit.LimitExceededException;
 import io.quorummq.core.artemis.limit.OpenTransaction;
@@ -58,6 +59,7 @@ public final class TenantSession extends ServerSessionImpl {
     private final SessionNames names;
     private final CreationRules creationRules;
     private final SessionUsage usage;
+    private final ClosedConsumers closedConsumers = new ClosedConsumers();
 
     /** Whether this is the session on which an OpenWire connection begins its transactions. False during construction. */
     private final boolean beginsOpenWireTransactions;
@@ -118,6 +120,7 @@ public final class TenantSession extends ServerSessionImpl {
     @Override
     public QueueQueryResult executeQueueQuery(SimpleString name) throws Exception {
         var own = names.queue(removePrefix(name));
+        closedConsumers.queried(own);
         if (names.reachesQueue(own)) {
             return super.executeQueueQuery(own);
         }
@@ -246,9 +249,22 @@ public final class TenantSession extends ServerSessionImpl {
     @Override
     public void deleteQueue(SimpleString name, boolean enforceSecurity) throws Exception {
         // Artemis deletes a shared MQTT subscription with its last consumer, though other subscribers may be offline
-        if (!(remotingConnection instanceof MQTTConnection) || !admission.mqtt().isSharedSubscription(name)) {
-            super.deleteQueue(existing(name), enforceSecurity);
+        if (remotingConnection instanceof MQTTConnection && admission.mqtt().isSharedSubscription(name)) {
+            return;
         }
+        var own = existing(name);
+        if (!closedConsumers.explainsDeletionOf(own) || !DeletionRules.isOfJms(server, this)) {
+            super.deleteQueue(own, enforceSecurity);
+        }
+    }
+
+    @Override
+    public void closeConsumer(long id) throws Exception {
+        var consumer = locateConsumer(id);
+        if (consumer != null) {
+            closedConsumers.closed(consumer.getQueue());
+        }
+        super.closeConsumer(id);
     }
 
     @Override

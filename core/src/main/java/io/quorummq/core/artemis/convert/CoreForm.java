@@ -71,6 +71,7 @@ final class CoreForm implements Form {
                 properties == null ? null : new ApplicationProperties(CoreValues.properties(properties.getValue())),
                 body,
                 footer == null ? null : new Footer(annotations(footer.getValue())));
+        converted.removeProperty(EnqueueStamp.PROPERTY); // STOMP and OpenWire consumers would see it
         if (head != null && head.getMessageId() != null) {
             ids.show(head.getMessageId(), head.getReplyTo() != null, converted);
         }

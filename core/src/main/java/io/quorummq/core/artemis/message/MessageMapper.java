@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.message;
 
+import io.quorummq.core.artemis.convert.EnqueueStamp;
 import io.quorummq.core.message.DeadLetter;
 import io.quorummq.core.message.Delivery;
 import io.quorummq.core.message.MessageId;
@@ -33,9 +34,7 @@ import org.apache.qpid.proton.amqp.messaging.Properties;
  * and every JMS client reads them as a TextMessage.
  */
 public final class MessageMapper {
-    /** Artemis keeps names that begin like this from JMS applications, in its core client and in its conversion to AMQP. */
-    private static final SimpleString ENQUEUED =
-            SimpleString.of(MessageUtil.CONNECTION_ID_PROPERTY_NAME + "_QMQ_ENQUEUED");
+    private static final SimpleString ENQUEUED = EnqueueStamp.PROPERTY;
 
     /** The id that CMQ callers see where it is not the number of the stored message, after the number that it replaces. */
     private static final SimpleString MESSAGE_ID =

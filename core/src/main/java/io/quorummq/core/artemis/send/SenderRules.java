@@ -104,6 +104,9 @@ public final class SenderRules implements ActiveMQServerMessagePlugin {
                         "queue " + queue.getName() + " is being deleted", ActiveMQExceptionType.QUEUE_DOES_NOT_EXIST);
             }
             if (queue.isTemporary()) {
+                if (hasNoTimestamp(message)) {
+                    MessageMapper.stamp(message, clock.millis());
+                }
                 return;
             }
             refuseTooManyDelayed(message, queue);
@@ -113,8 +116,9 @@ public final class SenderRules implements ActiveMQServerMessagePlugin {
                 governed = true;
             }
         }
-        if (offset > 0) {
-            MessageMapper.stamp(message, clock.millis()); // by its sender's timestamp it would be old already
+        // If the clock was put forward, the message would already be old by its sender's timestamp.
+        if (offset > 0 || (!governed && hasNoTimestamp(message))) {
+            MessageMapper.stamp(message, clock.millis());
         } else if (!governed && message instanceof ICoreMessage) {
             changed |= MessageMapper.removeStamp(message);
         }
@@ -123,6 +127,11 @@ public final class SenderRules implements ActiveMQServerMessagePlugin {
         if (changed) {
             message.reencode();
         }
+    }
+
+    /** The age of such a message counts from its arrival. Other messages are spared the extra property. */
+    private static boolean hasNoTimestamp(Message message) {
+        return message.getTimestamp() <= 0;
     }
 
     private void refuseWhenDiskIsFull(SimpleString address) throws ActiveMQException {

@@ -28,7 +28,7 @@ final class ReadAheadSubscription extends ForwardingPageSubscription {
             return pages.iterator();
         }
         window = new ReadAheadWindow(pages.getQueue());
-        return new LimitedIterator(pages.iterator(), window);
+        return new LimitedIterator(SendOrderIterator.open(pages), window);
     }
 
     @Override

@@ -58,6 +58,7 @@ public final class GateQueue extends QueueImpl implements Traced, DeadLetterSour
     private final Redelivery redelivery;
     private final Receiver receiver;
     private final QueueTrace trace;
+    private final NonDurableArrivals arrivals = new NonDurableArrivals();
     private volatile boolean closed;
 
     GateQueue(
@@ -149,6 +150,23 @@ public final class GateQueue extends QueueImpl implements Traced, DeadLetterSour
     /** How many messages may be seen now, those on pages included; approximate while messages move. */
     public long activeCount() {
         return Math.max(0, getMessageCount() - table.leased() - hidden.delayed() - getDeliveringCount());
+    }
+
+    @Override
+    public void refUp(MessageReference ref) {
+        super.refUp(ref);
+        if (!isDurable()) {
+            arrivals.routed();
+        }
+    }
+
+    @Override
+    public void addTail(MessageReference ref, boolean direct) {
+        if (isDurable() || ref.isPaged()) {
+            super.addTail(ref, direct);
+        } else {
+            arrivals.arrive(() -> super.addTail(ref, direct));
+        }
     }
 
     /** Every new message, and every message that is read from a page. */

@@ -2,6 +2,7 @@
 package io.quorummq.core.artemis.rewind;
 
 import io.quorummq.core.artemis.paging.ForwardingPageSubscription;
+import io.quorummq.core.artemis.paging.SendOrderIterator;
 import org.apache.activemq.artemis.core.paging.cursor.PageIterator;
 import org.apache.activemq.artemis.core.paging.cursor.PageSubscription;
 import org.apache.activemq.artemis.core.paging.cursor.PagedReference;
@@ -45,12 +46,12 @@ public final class SeekablePages extends ForwardingPageSubscription {
 
         Reader(PageSubscription pages) {
             this.pages = pages;
-            this.current = pages.iterator();
+            this.current = SendOrderIterator.open(pages);
         }
 
         synchronized void restart() {
             current.close();
-            current = pages.iterator();
+            current = SendOrderIterator.open(pages);
         }
 
         @Override

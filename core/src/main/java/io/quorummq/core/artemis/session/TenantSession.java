@@ -20,6 +20,7 @@ import java.util.concurrent.Callable;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.Xid;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
+import org.apache.activemq.artemis.api.core.ActiveMQExceptionType;
 import org.apache.activemq.artemis.api.core.AutoCreateResult;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
@@ -521,6 +522,17 @@ public final class TenantSession extends ServerSessionImpl {
     public void transferConnection(RemotingConnection connection) {
         super.transferConnection(connection);
         admission.limits().reattach(connection);
+    }
+
+    /** A forced close discards the session's pending callbacks. They fail first, because queues may be waiting for them. */
+    @Override
+    public void close(boolean failed, boolean force) {
+        if (force && !isClosed()) {
+            getSessionContext()
+                    .onError(ActiveMQExceptionType.OBJECT_CLOSED.getCode(), "the session was closed by force");
+            getSessionContext().reset();
+        }
+        super.close(failed, force);
     }
 
     @Override

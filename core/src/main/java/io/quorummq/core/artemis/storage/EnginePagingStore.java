@@ -4,6 +4,7 @@ package io.quorummq.core.artemis.storage;
 import io.quorummq.core.artemis.paging.LazyMessageList;
 import io.quorummq.core.artemis.paging.PageContent;
 import io.quorummq.core.artemis.paging.PageCounterOrder;
+import io.quorummq.core.artemis.paging.PagedSends;
 import io.quorummq.core.artemis.paging.PagingMemory;
 import io.quorummq.core.artemis.part.InternalQueues;
 import io.quorummq.core.memory.MemoryBudget.Share;
@@ -38,13 +39,14 @@ import org.apache.activemq.artemis.utils.runnables.AtomicRunnable;
 import org.jspecify.annotations.Nullable;
 
 /** The pages of one address, as every {@link Storage} of the engine keeps them. */
-public class EnginePagingStore extends PagingStoreImpl {
+public class EnginePagingStore extends PagingStoreImpl implements PagedSends.Source {
     private final PagingManager manager;
     private final HierarchicalRepository<AddressSettings> allSettings;
     /** Pages that were deleted while earlier ones are there. */
     private final Set<Long> deletedBetween = ConcurrentHashMap.newKeySet();
 
     private final TransactionalPages transactionalPages = new TransactionalPages(this);
+    private final PagedSends pagedSends = new PagedSends(this);
     private final PagingMemory memory;
     private final ConcurrentNavigableMap<Long, PageContent> contents = new ConcurrentSkipListMap<>();
     private final BooleanSupplier isConsumed = this::isConsumed;
@@ -114,11 +116,23 @@ public class EnginePagingStore extends PagingStoreImpl {
         if (tx != null) {
             PageCounterOrder.updateCountersFirst(tx);
         }
-        var credits = super.page(message, tx, queues, decorator, useFlowControl);
+        var credits = super.page(message, tx, queues, paged -> prepare(paged, tx, decorator), useFlowControl);
         if (credits < 0 && InternalQueues.DELAY.include(getAddress())) {
             throw new ActiveMQIllegalStateException("the pages of " + getAddress() + " are closed");
         }
         return credits;
+    }
+
+    /** Artemis calls this only for a message that it is about to page. */
+    private Message prepare(Message message, @Nullable Transaction tx, @Nullable Function<Message, Message> decorator) {
+        var paged = decorator == null ? message : decorator.apply(message);
+        pagedSends.add(paged.getMessageID(), tx, getStorageManager().getContext());
+        return paged;
+    }
+
+    @Override
+    public PagedSends pagedSends() {
+        return pagedSends;
     }
 
     /** Artemis would keep all messages of the page in memory for as long as it is read or written. */

@@ -184,6 +184,9 @@ final class ClientHandler extends MQTTProtocolHandler {
                 current.subscriber().unsubscribe(packet, super::act).ifPresent(writer()::send);
             case DISCONNECT -> {
                 Packets.sessionExpiry(packet).ifPresent(current.session()::expireAfter);
+                if (discardsWill) {
+                    engine.sessions().discardWill(current.session());
+                }
                 super.act(packet);
             }
             case CONNECT -> throw new PacketRejectedException(MQTTReasonCodes.PROTOCOL_ERROR, "CONNECT was sent twice");

@@ -161,6 +161,15 @@ final class ClientSessions {
         }
     }
 
+    /** The session is locked. */
+    void discardWill(ClientSession session) throws Exception {
+        var state = Objects.requireNonNull(session.state);
+        if (state.will() != null) {
+            session.state = state.withoutWill();
+            journal.save(session);
+        }
+    }
+
     /**
      * Notes the end of a connection. The session is locked.
      *

@@ -65,6 +65,10 @@
     <!-- Failsafe does not read skipTests. -->
     <skipTests>false</skipTests>
     <skipITs>${skipTests}</skipITs>
+    <!-- Test processes are short-lived and load thousands of library classes. The nodes that torture starts still verify ours. -->
+    <test.jvm.options>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx1g -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.jvm.options>
+    <!-- The profile "faults" includes these tests. -->
+    <slow.tests.excluded>fault</slow.tests.excluded>
     <!-- The profile "coverage" puts its agent here. -->
     <argLine></argLine>
   </properties>
@@ -393,7 +397,7 @@
           <version>3.6.1</version>
           <configuration>
             <!-- The compiler that makes the fastest code would take more time than it saves. Some tests block in the common pool. -->
-            <argLine>@{argLine} -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx1g --add-opens=java.base/java.util=ALL-UNNAMED -Djava.util.concurrent.ForkJoinPool.common.parallelism=64</argLine>
+            <argLine>@{argLine} ${test.jvm.options} --add-opens=java.base/java.util=ALL-UNNAMED -Djava.util.concurrent.ForkJoinPool.common.parallelism=64</argLine>
             <trimStackTrace>false</trimStackTrace>
             <additionalClasspathDependencies>
               <additionalClasspathDependency>
@@ -421,7 +425,7 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <argLine>@{argLine} -XX:TieredStopAtLevel=1 -Xmx1g</argLine>
+            <argLine>@{argLine} ${test.jvm.options}</argLine>
             <forkCount>2</forkCount>
             <trimStackTrace>false</trimStackTrace>
             <additionalClasspathDependencies>
@@ -604,6 +608,7 @@
             <phase>integration-test</phase>
             <configuration>
               <groups>slow</groups>
+              <excludedGroups>${slow.tests.excluded}</excludedGroups>
               <reportsDirectory>${project.build.directory}/surefire-reports-slow</reportsDirectory>
             </configuration>
           </execution>
@@ -613,6 +618,12 @@
   </build>
 
   <profiles>
+    <profile>
+      <id>faults</id>
+      <properties>
+        <slow.tests.excluded></slow.tests.excluded>
+      </properties>
+    </profile>
     <profile>
       <!-- How much the unit tests reach: target/site/jacoco of each module. -->
       <id>coverage</id>

@@ -8,6 +8,11 @@
   </parent>
   <artifactId>ratis-replication</artifactId>
   <name>QuorumMQ replicated store</name>
+
+  <properties>
+    <engine.tests.skip>true</engine.tests.skip>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.quorummq</groupId>
@@ -99,6 +104,7 @@
             </goals>
             <phase>integration-test</phase>
             <configuration>
+              <skip>${engine.tests.skip}</skip>
               <testClassesDirectory>${project.basedir}/../core/target/test-classes</testClassesDirectory>
               <additionalClasspathElements>
                 <additionalClasspathElement>${project.build.testOutputDirectory}</additionalClasspathElement>
@@ -128,4 +134,12 @@
     </plugins>
   </build>
 
+  <profiles>
+    <profile>
+      <id>faults</id>
+      <properties>
+        <engine.tests.skip>false</engine.tests.skip>
+      </properties>
+    </profile>
+  </profiles>
 </project>

@@ -21,8 +21,10 @@ import java.util.stream.Stream;
 final class Launcher {
     private static final Duration TIME_MAX = Duration.ofMinutes(3);
     private static final String JAVA_OPTIONS = "QUORUMMQ_JAVA_OPTS";
-    /** These processes live for moments: the compiler that makes the fastest code would take most of their time. */
-    static final String SHORT_LIVED = System.getProperty("quorummq.test.java-options", "-XX:TieredStopAtLevel=1");
+    /** These processes live for moments: the optimizing compiler and bytecode verification would take most of their time. */
+    static final String SHORT_LIVED = System.getProperty(
+            "quorummq.test.java-options",
+            "-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote");
 
     private final Path command;
     private final Path workingDirectory;

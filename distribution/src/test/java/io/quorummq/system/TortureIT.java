@@ -16,7 +16,6 @@ import java.net.NetworkInterface;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -44,7 +43,7 @@ final class TortureIT {
     private static final Duration TIME_MAX = Duration.ofMinutes(30);
     private static final Duration LONGEST = Duration.ofSeconds(3);
     /** {@code -Dquorummq.test.seed=} repeats another order of faults. */
-    private static final long SEED = Long.getLong(TestSeed.PROPERTY, 1);
+    static final long SEED = Long.getLong(TestSeed.PROPERTY, 1);
 
     /** About half of the time, and all that measures, or has most to write: one cluster is given these, another one the rest beside it. */
     private static final Set<String> ON_THE_FIRST = Set.of(
@@ -60,10 +59,6 @@ final class TortureIT {
             "wipe-follower",
             "wipe-leader");
 
-    /** These keep the processors busy, so they run apart from the faults that expect service within a time. */
-    private static final Set<String> OVERLOAD =
-            Set.of("leak-connections", "leak-queues", "leak-transactions", "many-queues", "poison-message");
-
     @TempDir
     Path directory;
 
@@ -72,20 +67,10 @@ final class TortureIT {
     void everyPromiseIsKeptUnderEveryFault() throws Exception {
         assertThat(Faults.upTo(LONGEST).all()).extracting(Fault::name).containsAll(ON_THE_FIRST);
 
-        tortureAtOnce(possible()
-                .filter(fault -> !OVERLOAD.contains(fault))
+        var byCluster = possible()
+                .filter(fault -> !TortureOverloadIT.FAULTS.contains(fault))
                 .collect(partitioningBy(ON_THE_FIRST::contains))
-                .values());
-    }
-
-    @Test
-    @Timeout(value = 35, unit = TimeUnit.MINUTES)
-    void noBacklogAndNoClientTakesTheClusterDown() throws Exception {
-        tortureAtOnce(List.of(OVERLOAD.stream().sorted().toList()));
-    }
-
-    /** Each list of faults strikes a cluster of its own. */
-    private void tortureAtOnce(Collection<List<String>> byCluster) throws Exception {
+                .values();
         var networks = networks();
 
         var clusters = byCluster.stream()

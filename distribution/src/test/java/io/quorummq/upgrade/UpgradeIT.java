@@ -70,7 +70,9 @@ final class UpgradeIT {
         today = OldRelease.today();
         var settings = ClusterSettings.plain(old, directory.resolve("nodes"))
                 // without a path, since each old node would make an archive of classes when it ends
-                .withJavaOptions("-XX:TieredStopAtLevel=1 -Xmx256m -XX:ArchiveClassesAtExit=")
+                .withJavaOptions(
+                        "-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote"
+                                + " -Xmx256m -XX:ArchiveClassesAtExit=")
                 // a machine that also builds and tests is paused for longer than one that serves
                 .withProperties(Map.of("quorummq.raft.election.timeout.millis", "1500"));
         cluster = LocalCluster.create(settings, new SecureRandom(), System::nanoTime);
@@ -158,8 +160,19 @@ final class UpgradeIT {
             node.terminate();
             assertThat(node.awaitEnd(PATIENCE)).as(node::lastWords).isZero();
             name(version, node.home().resolve("bin/quorummq"));
+            skipWarmUp(node, version.equals(today));
             node.start();
         });
+    }
+
+    /** The warm-up takes seconds of a processor at each start. The old release has none, and rejects the key. */
+    private static void skipWarmUp(LocalNode node, boolean knowsKey) throws IOException {
+        var file = node.home().resolve("etc/broker.xml");
+        var plugin = "ReplicationPlugin\">";
+        var configured = plugin + "<property key=\"rehearsals\" value=\"0\"/>";
+        Files.writeString(
+                file,
+                Files.readString(file).replace(configured, plugin).replace(plugin, knowsKey ? configured : plugin));
     }
 
     /** The launcher of an instance knows where the program is. */

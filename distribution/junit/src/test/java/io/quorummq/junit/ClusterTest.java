@@ -16,6 +16,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 
 /** Nodes die and come back as the test says, and every client's address leads to who serves. */
 @Tag("slow")
+@Tag("fault")
 @Isolated
 final class ClusterTest {
     @RegisterExtension

@@ -39,6 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Who repeats what was not answered is told nothing that the log does not hold yet. */
 @Tag("slow")
+@Tag("fault")
 final class RepeatedRequestTest {
     private static final Duration STOP_MAX = Duration.ofSeconds(20);
     private static final Duration UNANSWERED = Duration.ofMillis(700);

@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What clients were told, on whatever node they ask next. */
 @Tag("slow")
+@Tag("fault")
 final class ReplicatedBrokerTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final XidImpl XID = new XidImpl("branch".getBytes(UTF_8), 1, "global".getBytes(UTF_8));

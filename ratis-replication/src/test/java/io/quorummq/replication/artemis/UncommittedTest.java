@@ -33,6 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What is written and not committed, and a leadership that ends then. */
 @Tag("slow")
+@Tag("fault")
 final class UncommittedTest {
     private static final Duration STOP_MAX = Duration.ofSeconds(20);
     private static final Duration UNSEEN = Duration.ofSeconds(1);

@@ -39,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A backup from a replica that goes on writing, restored as another group. */
 @Tag("slow")
+@Tag("fault")
 final class BackupTest {
     private static final FileName NUMBERS = new FileName("journal/numbers");
     private static final FileName NOISE = new FileName("journal/noise");

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Replicas that cannot go on from the log get the files of another one, over sockets, whatever happens meanwhile. */
 @Tag("slow")
+@Tag("fault")
 final class InstallationTest {
     private static final Duration PATIENCE = StoredReplicas.PATIENCE;
 

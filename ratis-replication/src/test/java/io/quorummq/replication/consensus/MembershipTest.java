@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes come and go while the group works. */
 @Tag("slow")
+@Tag("fault")
 final class MembershipTest {
     @TempDir
     Path directory;

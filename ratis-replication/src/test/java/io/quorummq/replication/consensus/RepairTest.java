@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Replicas whose files are damaged get those of another one, before they lead or take part again. */
 @Tag("slow")
+@Tag("fault")
 final class RepairTest {
     private static final Duration PATIENCE = StoredReplicas.PATIENCE;
     /** Somebody who has not answered for so long gets one heartbeat a second. */

@@ -1,0 +1,49 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.system;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The overload faults of {@code torture}. Unlike those of {@link TortureIT} they tolerate a busy machine, so they run beside the other
+ * system tests. The limits follow from the heap, so half the default heap reaches them with half the work.
+ */
+@Tag("fault")
+final class TortureOverloadIT {
+    static final List<String> FAULTS =
+            List.of("leak-connections", "leak-queues", "leak-transactions", "many-queues", "poison-message");
+
+    private static final Logger LOG = LoggerFactory.getLogger(TortureOverloadIT.class);
+
+    @Test
+    @Timeout(value = 35, unit = TimeUnit.MINUTES)
+    void noBacklogAndNoClientTakesTheClusterDown(@TempDir Path directory) throws Exception {
+        var outcome = Launcher.assembled(directory)
+                .run(
+                        Duration.ofMinutes(30),
+                        "torture",
+                        "--seed=" + TortureIT.SEED,
+                        "--faults=" + String.join(",", FAULTS),
+                        "--rate=40",
+                        "--election-timeout=3000",
+                        "--heap=128m",
+                        "--backlog-queues=12",
+                        "--backlog-queue-size=12M",
+                        "--directory=" + directory.resolve("cluster"));
+
+        LOG.info("{}", outcome.out());
+        assertThat(outcome.exitCode()).as(outcome.out() + outcome.err()).isZero();
+        assertThat(directory).isDirectoryNotContaining(file -> Files.isDirectory(file));
+    }
+}

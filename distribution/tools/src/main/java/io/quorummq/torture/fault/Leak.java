@@ -3,6 +3,8 @@ package io.quorummq.torture.fault;
 
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
+import java.util.List;
+import java.util.Set;
 
 /**
  * A resource that a JMS client keeps acquiring and never releases.
@@ -11,9 +13,12 @@ import jakarta.jms.JMSException;
  * @param brokerLimit the setting whose limit ends the leak
  */
 record Leak(String what, String brokerLimit, Start start) {
-    /** The setting that limits one connection. When it is reached, the client continues on a new connection. */
-    String connectionLimit() {
-        return "connection-" + brokerLimit;
+    /**
+     * The settings that limit one connection. When one is reached, the client continues on a new connection. Over AMQP a temporary queue
+     * takes a link, so with a small heap the limit on links is reached first.
+     */
+    Set<String> connectionLimits() {
+        return Set.copyOf(List.of("connection-" + brokerLimit, "connection-links-max"));
     }
 
     /** Prepares a new connection for the leak. */

@@ -37,7 +37,7 @@ final class LeakingClient implements AutoCloseable {
             } catch (JMSException e) {
                 if (limits.record(e, Set.of(leak.brokerLimit()))) {
                     rejected.add(protocol);
-                } else if (!limits.record(e, Set.of(leak.connectionLimit()))) {
+                } else if (!limits.record(e, leak.connectionLimits())) {
                     throw new JMSException(
                             "an error over %s that names no limit, after %d %s: %s"
                                     .formatted(protocol, acquired, leak.what(), e),

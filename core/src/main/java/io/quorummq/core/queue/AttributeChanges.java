@@ -77,6 +77,20 @@ public final class AttributeChanges {
         return new AttributeChanges(values, null, true);
     }
 
+    /**
+     * These changes, with the retention raised to the rewind time if it would be shorter: a replayed message that is older than the
+     * retention would expire at once.
+     */
+    public AttributeChanges withRetentionCoveringRewind(QueueAttributes before) {
+        long rewind = values.getOrDefault(Attribute.REWIND, Attribute.REWIND.of(before));
+        long retention = values.getOrDefault(Attribute.RETENTION, Attribute.RETENTION.of(before));
+        if (rewind > Attribute.RETENTION.max()) {
+            throw CmqError.OUT_OF_RANGE.because(
+                    Attribute.REWIND.parameter(), rewind, allowed(Attribute.REWIND, Attribute.RETENTION.max()));
+        }
+        return rewind > retention ? with(Attribute.RETENTION, rewind) : this;
+    }
+
     private static String allowed(Attribute attribute, long max) {
         return attribute.min() + " to " + max + (attribute.isLimit() ? ", or none" : "");
     }

@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /**
  * One queue as CMQ callers use it: the rules of its calls, then the broker. Refuses by throwing {@link
@@ -50,8 +51,14 @@ public final class CmqQueue {
 
     /** Changes what the caller gave and leaves the rest: a limit that nobody ever set still binds nobody. */
     public CompletionStage<CmqQueue> set(AttributeChanges changes) {
+        return setFrom(current -> changes);
+    }
+
+    /** As {@link #set}, for changes that depend on the current attributes. No other change can come in between. */
+    public CompletionStage<CmqQueue> setFrom(Function<QueueAttributes, AttributeChanges> changes) {
         queues.require(broker, Permission.CHANGE, queue.name());
-        return queues.change(broker, queue.name(), (now, all) -> update(now, changed(now, changes, all)));
+        return queues.change(
+                broker, queue.name(), (now, all) -> update(now, changed(now, changes.apply(now.attributes()), all)));
     }
 
     /** What {@link #set} would do; refuses what that refuses, and changes nothing. */

@@ -8,10 +8,8 @@ import io.quorummq.rest.action.Params;
 import io.quorummq.rest.action.Reply;
 import io.quorummq.rest.action.message.SendMessage;
 import io.quorummq.rest.action.queue.ClearQueue;
-import io.quorummq.rest.action.queue.CreateQueue;
 import io.quorummq.rest.action.queue.DeleteQueue;
 import io.quorummq.rest.action.queue.RewindQueue;
-import io.quorummq.rest.action.queue.SetQueueAttributes;
 import io.quorummq.rest.action.queue.UnbindDeadLetterQueue;
 import io.quorummq.rest.action.subscription.ClearSubscriptionFilterTags;
 import io.quorummq.rest.action.subscription.SetSubscriptionAttributes;
@@ -36,8 +34,8 @@ public final class V3Actions {
     private final List<Action> all = new ArrayList<>();
 
     public V3Actions() {
-        both("CreateCmqQueue", new CreateQueue(), "queueId");
-        both("ModifyCmqQueueAttribute", new SetQueueAttributes(), "");
+        both("CreateCmqQueue", CreateCmqQueue::new, "queueId");
+        both("ModifyCmqQueueAttribute", ModifyCmqQueueAttribute::new, "");
         both("DeleteCmqQueue", new DeleteQueue(), "");
         both("ClearCmqQueue", new ClearQueue(), "");
         both("RewindCmqQueue", new RewindQueue(), "");
@@ -78,8 +76,13 @@ public final class V3Actions {
 
     /** The older version has the same name without "Cmq". */
     private void both(String name, Action action, String answered) {
-        all.add(new Translated(Version.TDMQ.qualify(name), action, RENAMED, answered));
-        all.add(new Translated(Version.CMQ.qualify(name.replace("Cmq", "")), action, RENAMED, answered));
+        both(name, version -> action, answered);
+    }
+
+    private void both(String name, Function<Version, Action> action, String answered) {
+        all.add(new Translated(Version.TDMQ.qualify(name), action.apply(Version.TDMQ), RENAMED, answered));
+        all.add(new Translated(
+                Version.CMQ.qualify(name.replace("Cmq", "")), action.apply(Version.CMQ), RENAMED, answered));
     }
 
     private void describing(Version version, String name, Function<Lists, Reply> reply) {

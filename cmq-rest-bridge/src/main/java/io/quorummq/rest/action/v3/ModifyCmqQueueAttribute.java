@@ -1,0 +1,30 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.rest.action.v3;
+
+import io.quorummq.core.CmqError;
+import io.quorummq.core.queue.Queues;
+import io.quorummq.rest.action.Action;
+import io.quorummq.rest.action.Caller;
+import io.quorummq.rest.action.Params;
+import io.quorummq.rest.action.Reply;
+import java.util.concurrent.CompletionStage;
+
+/** Changes the attributes that the request names, and merges a partial dead-letter policy into the current one. */
+record ModifyCmqQueueAttribute(Version version) implements Action {
+    @Override
+    public CompletionStage<Reply> perform(Queues queues, Params params, Caller caller) {
+        return queues.getExact(params.queueName("queueName"))
+                .setFrom(current -> QueueParams.changes(version, params, current))
+                .thenApply(changed -> Reply.done());
+    }
+
+    @Override
+    public CmqError failure() {
+        return CmqError.SET_ATTRIBUTES_FAILED;
+    }
+
+    @Override
+    public boolean isAudited() {
+        return true;
+    }
+}

@@ -1,0 +1,67 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.rest.action.v3;
+
+import io.quorummq.core.CmqError;
+import io.quorummq.core.queue.AttributeChanges;
+import io.quorummq.core.queue.DeadLetterPolicy;
+import io.quorummq.core.queue.QueueAttributes;
+import io.quorummq.rest.action.Params;
+import io.quorummq.rest.action.queue.AttributeParams;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** Reads the attributes of a queue from a request of API 3.0, in which each member of the dead-letter policy is optional. */
+final class QueueParams {
+    private static final String QUEUE = "deadLetterQueueName";
+    private static final String POLICY = "policy";
+    private static final String COUNT = "maxReceiveCount";
+    private static final String AGE = "maxTimeToLive";
+
+    private QueueParams() {}
+
+    /** The changes that the request makes to a queue with these attributes. */
+    static AttributeChanges changes(Version version, Params params, QueueAttributes current) {
+        var isPolicyGiven = Stream.of(QUEUE, POLICY, COUNT, AGE)
+                .anyMatch(name -> params.text(name).isPresent());
+        var changes = AttributeParams.changes(isPolicyGiven ? withWholePolicy(params, current) : params);
+        return version == Version.TDMQ ? changes.withRetentionCoveringRewind(current) : changes;
+    }
+
+    private static Params withWholePolicy(Params params, QueueAttributes current) {
+        var merged = new HashMap<String, String>();
+        current.deadLetterPolicy().map(QueueParams::members).ifPresent(merged::putAll);
+        params.all().keySet().forEach(name -> params.text(name).ifPresent(value -> merged.put(name, value)));
+        var whole = new Params(merged);
+        require(whole, QUEUE);
+        require(whole, POLICY);
+        var isByCount = whole.integer(POLICY).orElseThrow() == 0;
+        var limit = isByCount ? COUNT : AGE;
+        var unused = isByCount ? AGE : COUNT;
+        if (params.text(POLICY).isEmpty()
+                && params.text(limit).isEmpty()
+                && params.text(unused).isPresent()) {
+            throw CmqError.DEAD_LETTER_PARAMETERS.because(
+                    unused, params.required(unused), "only together with Policy=" + (isByCount ? 1 : 0));
+        }
+        return whole;
+    }
+
+    private static Map<String, String> members(DeadLetterPolicy policy) {
+        var queue = policy.target().value();
+        if (policy instanceof DeadLetterPolicy.ByReceiveCount count) {
+            return Map.of(QUEUE, queue, POLICY, "0", COUNT, Integer.toString(count.maxReceiveCount()));
+        }
+        var age = ((DeadLetterPolicy.ByAge) policy).maxTimeToLive();
+        return Map.of(QUEUE, queue, POLICY, "1", AGE, Long.toString(age.toSeconds()));
+    }
+
+    private static void require(Params params, String name) {
+        if (params.text(name).isEmpty()) {
+            throw CmqError.DEAD_LETTER_PARAMETERS.because(
+                    Character.toUpperCase(name.charAt(0)) + name.substring(1),
+                    "missing",
+                    "a value, because the queue has no dead-letter policy yet");
+        }
+    }
+}

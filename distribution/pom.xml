@@ -307,6 +307,28 @@
             </executions>
           </plugin>
           <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <version>3.2.0</version>
+            <executions>
+              <execution>
+                <!-- The documents that Debian Policy requires in 12.5 and 12.7. -->
+                <id>deb-doc</id>
+                <goals>
+                  <goal>run</goal>
+                </goals>
+                <phase>prepare-package</phase>
+                <configuration>
+                  <target>
+                    <copy file="${project.basedir}/src/deb/doc/copyright" todir="${project.build.directory}/deb-doc"/>
+                    <gzip destfile="${project.build.directory}/deb-doc/changelog.gz" src="${project.basedir}/src/deb/doc/changelog"/>
+                    <gzip destfile="${project.build.directory}/deb-doc/NEWS.gz" src="${project.basedir}/../CHANGELOG.md"/>
+                  </target>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
             <groupId>org.vafer</groupId>
             <artifactId>jdeb</artifactId>
             <version>1.15</version>
@@ -371,9 +393,21 @@
                   <dst>/etc/default/quorummq</dst>
                 </data>
                 <data>
-                  <type>link</type>
-                  <linkName>./etc/quorummq</linkName>
-                  <linkTarget>/var/lib/quorummq/node/etc</linkTarget>
+                  <type>directory</type>
+                  <src>${project.basedir}/src/deb/lib</src>
+                  <mapper>
+                    <type>perm</type>
+                    <prefix>/usr/lib/quorummq</prefix>
+                    <filemode>755</filemode>
+                  </mapper>
+                </data>
+                <data>
+                  <type>directory</type>
+                  <src>${project.build.directory}/deb-doc</src>
+                  <mapper>
+                    <type>perm</type>
+                    <prefix>/usr/share/doc/quorummq</prefix>
+                  </mapper>
                 </data>
               </dataSet>
             </configuration>

@@ -21,6 +21,7 @@ final class DebianPackageIT {
         try (var booted = Sandbox.boot(scratch)) {
             machine = booted;
             installationStartsTheServiceAsItsUser();
+            packageFollowsDebianPolicy();
             journalHoldsNoSecret();
             upgradeKeepsMessagesAndSettings();
             wrongInstanceChangesNothing();
@@ -45,6 +46,20 @@ final class DebianPackageIT {
         machine.run("cd /root; quorummq queue create orders; quorummq send orders 'before the upgrade'");
     }
 
+    private void packageFollowsDebianPolicy() throws Exception {
+        assertThat(machine.run("dpkg-deb --field quorummq.deb Maintainer")).matches(".+ <\\S+@\\S+>");
+        // from the package, because dpkg may be configured not to install documents
+        machine.run("dpkg-deb --extract quorummq.deb files");
+        assertThat(machine.run("cd files/usr/share/doc/quorummq; cat copyright; zcat changelog.gz NEWS.gz"))
+                .contains("common-licenses/Apache-2.0", "quorummq (", "# Changes");
+        configurationIsInEtc();
+    }
+
+    private void configurationIsInEtc() throws Exception {
+        assertThat(machine.run("stat -c '%F %U %a' /etc/quorummq")).isEqualTo("directory quorummq 700");
+        assertThat(machine.run("readlink /var/lib/quorummq/node/etc*")).isEqualTo("/etc/quorummq");
+    }
+
     private void journalHoldsNoSecret() throws Exception {
         var key = machine.run("awk '/^AKID/ { print $2 }' /etc/quorummq/credential");
 
@@ -59,6 +74,15 @@ final class DebianPackageIT {
     private void upgradeKeepsMessagesAndSettings() throws Exception {
         machine.run("echo QUORUMMQ_ADMIN_PORT=" + CHANGED_ADMIN_PORT + " >>/etc/default/quorummq");
 
+        // the layout of earlier packages, which owned a link in /etc
+        machine.run("""
+                echo '<!-- edited -->' >>/etc/quorummq/broker.xml
+                rm /var/lib/quorummq/node/etc
+                mv /etc/quorummq /var/lib/quorummq/node/etc
+                ln -s /var/lib/quorummq/node/etc /etc/quorummq
+                echo /etc/quorummq >>/var/lib/dpkg/info/quorummq.list
+                """);
+
         machine.run("""
                 dpkg-deb --raw-extract quorummq.deb next
                 sed -i 's/^Version: .*/&+1/' next/DEBIAN/control
@@ -69,6 +93,8 @@ final class DebianPackageIT {
 
         machine.awaitReady(CHANGED_ADMIN_PORT);
         assertThat(machine.run("quorummq receive orders")).contains("before the upgrade");
+        configurationIsInEtc();
+        machine.run("grep -q edited /etc/quorummq/broker.xml");
         assertThat(machine.run("cd /usr/lib/quorummq/lib; echo distribution-* classes-[0-9]*.jsa"))
                 .matches("distribution-next.jar classes-\\S+");
     }
@@ -92,6 +118,9 @@ final class DebianPackageIT {
         machine.awaitReady(CHANGED_ADMIN_PORT);
         machine.eventually("quorummq cluster status | grep 'n2 .* ok'", "/run/journal");
         assertThat(machine.run("find /var/lib/quorummq ! -user quorummq")).isEmpty();
+        configurationIsInEtc();
+        machine.run("cmp /etc/quorummq/broker.xml cluster/n1/etc/broker.xml");
+        machine.run("grep -q edited /var/lib/quorummq/replaced-*/etc/broker.xml");
     }
 
     private void removalKeepsMessages() throws Exception {

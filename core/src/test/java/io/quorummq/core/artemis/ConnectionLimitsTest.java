@@ -162,7 +162,9 @@ final class ConnectionLimitsTest {
         try (var engine = TestEngine.with(home, "", settings, clock)) {
             for (var i = 0; i < 30; i++) {
                 sockets.add(socket(engine));
-                if (i % 2 == 1) {
+                if (i == 0) { // several threads register the sockets, in any order
+                    await().until(() -> engine.used(Limit.UNAUTHENTICATED_CONNECTIONS) == 1);
+                } else if (i % 2 == 1) {
                     sockets.get(i).getOutputStream().write("AMQP\3\1\0\0".getBytes(ISO_8859_1));
                 }
             }

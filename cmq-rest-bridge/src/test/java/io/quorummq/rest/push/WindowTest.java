@@ -31,6 +31,9 @@ import org.junit.jupiter.api.Test;
 
 final class WindowTest {
     private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
+    /** The registry holds the value of a gauge only weakly. */
+    private final PushMeters meters = new PushMeters(registry);
+
     private BodyMemory memory = new BodyMemory(10_000);
     private final List<Duration> timeouts = new ArrayList<>();
     private final List<Long> posted = new CopyOnWriteArrayList<>();
@@ -347,7 +350,7 @@ final class WindowTest {
             timeouts.add(timeout);
             return endpoint.apply(message);
         };
-        new Window(queue, post, timer, queue::now, new Random(7), new PushMeters(registry), memory).fill();
+        new Window(queue, post, timer, queue::now, new Random(7), meters, memory).fill();
         return queue;
     }
 

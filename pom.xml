@@ -13,7 +13,7 @@
     </license>
   </licenses>
   <modules>
-    <module>test-support</module>
+    <module>distribution/test-support</module>
     <module>core</module>
     <module>ratis-replication</module>
     <module>cmq-rest-bridge</module>

@@ -5,6 +5,7 @@
     <groupId>io.quorummq</groupId>
     <artifactId>quorummq-parent</artifactId>
     <version>${revision}</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>test-support</artifactId>
   <name>QuorumMQ test support</name>

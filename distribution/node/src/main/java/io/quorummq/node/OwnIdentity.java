@@ -107,16 +107,12 @@ final class OwnIdentity {
     }
 
     Formation formation() {
-        return switch (found().state()) {
-            case NEW -> Formation.FIRST_START;
-            case JOINING -> Formation.JOINING;
-            case MEMBER -> Formation.RESTART;
-        };
+        return Formation.of(found().state());
     }
 
     /** Its vote is on the disk: without it this node must not start again. */
     void hasBegun() {
-        if (found().state() != MemberIdentity.State.MEMBER) {
+        if (found().state().mayBeginEmpty()) {
             files.write(found().begun());
         }
     }

@@ -9,6 +9,7 @@ import io.quorummq.replication.consensus.Standing.Open;
 import io.quorummq.replication.consensus.Standing.Removed;
 import io.quorummq.replication.consensus.Standing.Stuck;
 import io.quorummq.replication.identity.Member;
+import io.quorummq.replication.identity.MemberIdentity;
 import io.quorummq.replication.installation.Fetch.Fetched;
 import io.quorummq.replication.installation.Installer;
 import io.quorummq.replication.leadership.Lag;
@@ -56,6 +57,14 @@ public final class RaftMember implements AutoCloseable {
         JOINING,
         /** Whatever it was, it goes on. */
         RESTART;
+
+        /** Returns how a member in this state must be opened. */
+        public static Formation of(MemberIdentity.State state) {
+            if (!state.mayBeginEmpty()) {
+                return RESTART;
+            }
+            return state == MemberIdentity.State.NEW ? FIRST_START : JOINING;
+        }
 
         /** Once begun, a first start goes on; one that waits to be admitted goes on waiting. */
         Formation again() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.quorummq.replication.identity.MemberIdentity;
 import io.quorummq.replication.leadership.Acks;
 import io.quorummq.replication.leadership.BacklogFullException;
 import java.io.IOException;
@@ -18,6 +19,8 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Three nodes over real sockets: what the log promises while nodes come and go. */
 @Tag("slow")
@@ -146,11 +149,24 @@ final class RaftMemberTest {
         try (var cluster = new TestCluster(directory, 1, TestCluster.alone())) {
             var node = cluster.nodes.get(0);
 
-            assertThatThrownBy(() -> node.raft.open(RaftMember.Formation.RESTART))
+            assertThatThrownBy(() -> node.raft.open(RaftMember.Formation.of(MemberIdentity.State.MEMBER)))
                     .isInstanceOf(IOException.class)
                     .hasMessageContaining("must not vote under its old identity")
                     .hasMessageContaining("quorummq cluster replace n1");
             assertThat(node.data).doesNotExist();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"NEW, MEMBER", "JOINING, JOINING"})
+    void aNodeThatHasNeverVotedStartsWithAnEmptyDirectory(MemberIdentity.State state, RaftMember.Part part)
+            throws Exception {
+        try (var cluster = new TestCluster(directory, 1, TestCluster.alone())) {
+            var node = cluster.nodes.get(0);
+
+            node.raft.open(RaftMember.Formation.of(state));
+
+            assertThat(node.raft.part()).isEqualTo(part);
         }
     }
 

@@ -13,6 +13,7 @@ import io.quorummq.replication.ratis.CloseTimeoutException;
 import io.quorummq.replication.ratis.Contact;
 import io.quorummq.replication.ratis.ElectionTimeouts;
 import io.quorummq.replication.ratis.FollowerLag;
+import io.quorummq.replication.ratis.PacedGrpc;
 import io.quorummq.replication.ratis.ProcessPauses;
 import io.quorummq.replication.ratis.ServerClosing;
 import io.quorummq.replication.time.Timekeeping;
@@ -152,7 +153,7 @@ final class RunningMember {
                     node.self().label());
         }
         lasting.snapshots().offer(installation);
-        lasting.leaderWatch().watchFor(new FollowingNode(server, division, membership));
+        lasting.leaderWatch().watchFor(new FollowingNode(PacedGrpc.guarded(server), division, membership));
         Unattended.every(ticks, TICK, this::tick);
         // Ratis describes the last request when a leader's connection breaks; the first description takes a tenth of a
         // second

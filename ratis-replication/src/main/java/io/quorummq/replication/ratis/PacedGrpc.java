@@ -3,6 +3,7 @@ package io.quorummq.replication.ratis;
 
 import io.quorummq.replication.peer.Links;
 import java.io.IOException;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -21,11 +22,12 @@ import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.apache.ratis.util.AwaitForSignal;
 import org.apache.ratis.util.LifeCycle;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Ratis' gRPC, with six changes. A follower with which all is well gets its entries by a {@link FollowerLink}.
- * The thread that sends to a follower wakes only when there is something to send. An acknowledgement
- * waits for the follower's disk ({@link FlushedAnswers}). A follower that waits for an installation is told so a few times a second;
+ * The thread that sends to a follower wakes only when there is something to send. Incoming requests
+ * pass through a {@link GuardedServer}. A follower that waits for an installation is told so a few times a second;
  * Ratis 3.3.0 tells it as often as its answers come back, hundreds of times a second for as long as the installation takes. A follower
  * whose files end where the log begins needs no installation. And one that has another node's files is given the log behind them,
  * though it had acknowledged more log than it has now. Without the last two a follower stays behind for good.
@@ -44,8 +46,14 @@ public final class PacedGrpc implements RpcType {
         return new Factory(parameters);
     }
 
+    /** Returns the {@link GuardedServer} of a server that uses this transport, for Raft requests that a node sends to itself. */
+    public static RaftServer guarded(RaftServer server) {
+        return Objects.requireNonNull(((Factory) server.getFactory()).guarded);
+    }
+
     private static final class Factory extends GrpcFactory {
         private final Parameters parameters;
+        private volatile @Nullable RaftServer guarded;
 
         Factory(Parameters parameters) {
             super(parameters);
@@ -54,9 +62,10 @@ public final class PacedGrpc implements RpcType {
 
         @Override
         public GrpcServices newRaftServerRpc(RaftServer server) {
-            var flushed = FlushedAnswers.of(server);
-            Links.of(parameters).serve(frame -> flushed.appendEntriesAsync(requestTo(server, frame)));
-            return super.newRaftServerRpc(flushed);
+            var receiver = GuardedServer.of(server);
+            guarded = receiver;
+            Links.of(parameters).serve(frame -> receiver.appendEntriesAsync(requestTo(server, frame)));
+            return super.newRaftServerRpc(receiver);
         }
 
         private static AppendEntriesRequestProto requestTo(RaftServer server, byte[] frame) throws IOException {

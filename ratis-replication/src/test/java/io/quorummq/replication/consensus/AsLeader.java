@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.consensus;
 
+import io.quorummq.replication.identity.Member;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
@@ -19,8 +20,12 @@ final class AsLeader {
 
     /** What every request begins with. */
     static RaftRpcRequestProto.Builder header(TestCluster.Node leader, TestCluster.Node follower) {
+        return header(leader.member, follower);
+    }
+
+    static RaftRpcRequestProto.Builder header(Member sender, TestCluster.Node follower) {
         return RaftRpcRequestProto.newBuilder()
-                .setRequestorId(Members.peerId(leader.member.id()).toByteString())
+                .setRequestorId(Members.peerId(sender.id()).toByteString())
                 .setReplyId(Members.peerId(follower.member.id()).toByteString())
                 .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(RaftGroupId.valueOf(follower.shard.groupId())));
     }

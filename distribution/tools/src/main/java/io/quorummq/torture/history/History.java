@@ -80,6 +80,14 @@ public final class History {
     }
 
     /**
+     * The message was sent without asking for an acknowledgement, and a later send over the same connection has now been
+     * acknowledged. It may have been rejected unnoticed, but if it is received, it must be in order.
+     */
+    public void streamed(String name) {
+        lives.get(name).streamed(now());
+    }
+
+    /**
      * The send failed, or its outcome will never be known. If nobody broke anything something is broken nevertheless, and
      * other clients may have noticed it, too.
      */

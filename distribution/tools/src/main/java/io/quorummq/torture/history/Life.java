@@ -11,21 +11,22 @@ import org.jspecify.annotations.Nullable;
 
 /** What happened to one message, told by several threads; 48 bytes without its receptions. */
 final class Life {
-    private static final byte ONCE = 1;
-    private static final byte ACKNOWLEDGED = 2;
-    private static final byte FAILED = 4;
-    private static final byte WITHDRAWN = 8;
-    private static final byte REPEATED = 16;
-    private static final byte DELAYED = 32;
-    private static final byte STALE_HANDLE = 64;
-    private static final byte UNREPEATED = (byte) 128;
+    private static final short ONCE = 1;
+    private static final short ACKNOWLEDGED = 2;
+    private static final short FAILED = 4;
+    private static final short WITHDRAWN = 8;
+    private static final short REPEATED = 16;
+    private static final short DELAYED = 32;
+    private static final short STALE_HANDLE = 64;
+    private static final short UNREPEATED = 128;
+    private static final short STREAMED = 256;
     private static final int RECEPTIONS_JUDGED_MAX = 100;
 
     private final @Nullable Transaction transaction;
     private final long sending;
     private final long due;
     private long answered = NEVER;
-    private byte flags;
+    private short flags;
     private @Nullable Reception last;
 
     /**
@@ -42,13 +43,13 @@ final class Life {
         set(!sent.mayBeRepeated(), UNREPEATED);
     }
 
-    private void set(boolean condition, byte flag) {
+    private void set(boolean condition, short flag) {
         if (condition) {
             flags |= flag;
         }
     }
 
-    private boolean is(byte flag) {
+    private boolean is(short flag) {
         return (flags & flag) != 0;
     }
 
@@ -64,6 +65,11 @@ final class Life {
         set(true, ACKNOWLEDGED);
         answered = now;
         return isNew;
+    }
+
+    synchronized void streamed(long now) {
+        set(true, STREAMED);
+        answered = now;
     }
 
     synchronized long failed(long now) {
@@ -166,10 +172,6 @@ final class Life {
         return is(ONCE);
     }
 
-    boolean isDelayed() {
-        return is(DELAYED);
-    }
-
     boolean isStaleHandleAccepted() {
         return is(STALE_HANDLE);
     }
@@ -194,9 +196,14 @@ final class Life {
         return is(REPEATED) || (!is(UNREPEATED) && (is(FAILED) || !disturbances.isCalm(sending, answered)));
     }
 
-    /** Whether it was in the queue before the send of that one began. */
+    /** Whether it has a defined place among the messages of its producer. */
+    synchronized boolean isOrdered(Disturbances disturbances) {
+        return !is(DELAYED) && (is(ACKNOWLEDGED) || (is(STREAMED) && disturbances.isCalm(sending, answered)));
+    }
+
+    /** Whether it was in the queue before the send of that later one began, or both were sent over the same intact connection. */
     boolean isStoredBefore(Life other, Disturbances disturbances) {
-        return is(ACKNOWLEDGED)
+        return isOrdered(disturbances)
                 && (answered <= other.sending
                         || (transaction == other.transaction
                                 && disturbances.isCalm(sending, Math.max(answered, other.answered))));
@@ -205,7 +212,8 @@ final class Life {
     /** For whoever has to find out why. */
     String story(String name, Disturbances disturbances) {
         var story = new StringBuilder(name).append(": sending ").append(sending / 1_000_000);
-        var outcome = is(ACKNOWLEDGED) ? " acknowledged " : is(WITHDRAWN) ? " rolled back " : " failed ";
+        var unconfirmed = is(STREAMED) ? " streamed " : " failed ";
+        var outcome = is(ACKNOWLEDGED) ? " acknowledged " : is(WITHDRAWN) ? " rolled back " : unconfirmed;
         if (answered != NEVER) {
             story.append(outcome).append(answered / 1_000_000);
         }

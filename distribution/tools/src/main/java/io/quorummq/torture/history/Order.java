@@ -59,7 +59,7 @@ final class Order {
                 var highest = -1;
                 for (var number : sequence.numbers()) {
                     var life = producer.life(number).orElseThrow();
-                    if (!life.isAcknowledged() || life.isDelayed()) {
+                    if (!life.isOrdered(disturbances)) {
                         continue;
                     }
                     if (number > highest) {

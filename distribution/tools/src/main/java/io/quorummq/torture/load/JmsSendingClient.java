@@ -2,6 +2,7 @@
 package io.quorummq.torture.load;
 
 import jakarta.jms.CompletionListener;
+import jakarta.jms.DeliveryMode;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.MessageProducer;
@@ -15,7 +16,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Sends by JMS, over whatever protocol: single messages with an acknowledgement each, several in a transaction. */
-final class JmsSendingClient implements SendingClient, SendingClient.SideBySide, SendingClient.Withdrawing {
+final class JmsSendingClient
+        implements SendingClient, SendingClient.SideBySide, SendingClient.Streaming, SendingClient.Withdrawing {
     private static final String DUPLICATE_ID = "_AMQ_DUPL_ID";
     private static final int ACKNOWLEDGEMENT_SECONDS_MAX = 60;
 
@@ -58,6 +60,21 @@ final class JmsSendingClient implements SendingClient, SendingClient.SideBySide,
         } catch (ExecutionException e) {
             throw e.getCause() instanceof JMSException refused ? link.noted(refused) : e;
         }
+    }
+
+    /** JMS clients do not wait for non-persistent messages, and a queue stores them like any other. */
+    @Override
+    public void stream(List<String> bodies) throws JMSException {
+        link.noting(() -> {
+            var sending = single();
+            var producer = sending.producer();
+            producer.setDeliveryDelay(0);
+            for (var body : bodies.subList(0, bodies.size() - 1)) {
+                var message = outlet.message(sending.session(), body);
+                producer.send(message, DeliveryMode.NON_PERSISTENT, producer.getPriority(), producer.getTimeToLive());
+            }
+            sending.send(bodies.get(bodies.size() - 1), Duration.ZERO);
+        });
     }
 
     @Override

@@ -8,11 +8,19 @@ package io.quorummq.torture.load;
  * @param together percent of the sends that are several messages, all or none of which are stored
  * @param withdrawn percent of the sends that are several messages in a transaction that is rolled back; all other sends are
  *     single messages
+ * @param isStreaming whether a core client sends some of the single messages without waiting for them, as AMQP clients always do
  * @param togetherMax most messages of a send
  * @param delaySecondsMin shortest delay of a message
  * @param delaySecondsMax longest delay of a message; none is delayed if it is 0
  */
-record Mix(int once, int together, int withdrawn, int togetherMax, int delaySecondsMin, int delaySecondsMax) {
+record Mix(
+        int once,
+        int together,
+        int withdrawn,
+        boolean isStreaming,
+        int togetherMax,
+        int delaySecondsMin,
+        int delaySecondsMax) {
     /** Single messages. */
     static final Mix SINGLE = new Mix(0, 0, 0, 2);
 
@@ -26,11 +34,11 @@ record Mix(int once, int together, int withdrawn, int togetherMax, int delaySeco
     static final Mix PUBLISHED_IN_BULK = new Mix(0, 95, 2, 50);
 
     static final Mix PUBLISHED_IN_BULK_BY_HTTP = new Mix(0, 100, 0, 16);
-    static final Mix IN_ORDER = new Mix(0, 20, 0, 8);
+    static final Mix IN_ORDER = new Mix(0, 20, 0, true, 8, 0, 0);
 
     /** Without delays. */
     Mix(int once, int together, int withdrawn, int togetherMax) {
-        this(once, together, withdrawn, togetherMax, 0, 0);
+        this(once, together, withdrawn, false, togetherMax, 0, 0);
     }
 
     Mix {

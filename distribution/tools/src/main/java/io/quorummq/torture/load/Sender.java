@@ -77,6 +77,11 @@ final class Sender implements Workers.Work {
                 && client instanceof SendingClient.SideBySide several
                 && random.nextBoolean()) {
             send(random.nextInt(2, mix.togetherMax() + 1), several);
+        } else if (protocol == Protocol.CORE
+                && mix.isStreaming()
+                && client instanceof SendingClient.Streaming streaming
+                && random.nextBoolean()) {
+            stream(streaming);
         } else {
             send(1, (bodies, delay) -> client.send(bodies.get(0), delay));
         }
@@ -93,6 +98,23 @@ final class Sender implements Workers.Work {
         try {
             sending.sendSideBySide(bodies(letters), delay);
             acknowledged(letters, began);
+        } catch (Exception e) {
+            tell(letters, witness.history()::failed);
+            failed(e);
+        }
+    }
+
+    private void stream(SendingClient.Streaming streaming) throws InterruptedException {
+        var count = random.nextInt(2, mix.togetherMax() + 1);
+        if (!isMyTurn(count)) {
+            return;
+        }
+        var letters = letters(count, Duration.ZERO, null);
+        var began = witness.now();
+        try {
+            streaming.stream(bodies(letters));
+            tell(letters.subList(0, count - 1), witness.history()::streamed);
+            acknowledged(letters.subList(count - 1, count), began);
         } catch (Exception e) {
             tell(letters, witness.history()::failed);
             failed(e);

@@ -57,7 +57,7 @@ final class Senders {
             regulars.start(
                     name, new HalfSender(name, clients.caller(), length, pace, regulars, witness, random(), halves));
         }
-        var delayed = new Mix(0, 20, 0, 8, settings.delaySecondsMin(), settings.delaySecondsMax());
+        var delayed = new Mix(0, 20, 0, false, 8, settings.delaySecondsMin(), settings.delaySecondsMax());
         for (var protocol : Protocol.values()) {
             for (int n = 1; n <= settings.sendersPerProtocol(); n++) {
                 send(protocol, Queues.SHARED, n, protocol == Protocol.HTTP ? Mix.SHARED_BY_HTTP : Mix.SHARED_BY_JMS);

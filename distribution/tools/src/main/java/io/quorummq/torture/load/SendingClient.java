@@ -39,6 +39,12 @@ interface SendingClient extends AutoCloseable {
         void sendSideBySide(List<String> bodies, Duration delay) throws Exception;
     }
 
+    /** A client that can send without asking for acknowledgements. */
+    interface Streaming {
+        /** Sends without waiting, and returns when the last message was acknowledged. The outcome of the others stays unknown. */
+        void stream(List<String> bodies) throws Exception;
+    }
+
     /** A client that can change its mind. */
     interface Withdrawing {
         /** Sends messages in a transaction that is rolled back: none of them is ever to be received. */

@@ -493,6 +493,33 @@ final class HistoryTest {
     }
 
     @Test
+    void streamedMessagesMustArriveInOrderUnlessAFaultInterruptedTheStream() {
+        history.ordered("x");
+        stream("a");
+        take("x", "a-0", "a-2", "a-1");
+        later(LONG);
+        history.broken();
+        stream("b");
+        history.healed();
+        later(LONG);
+
+        take("x", "b-2", "b-1", "b-0");
+
+        assertBroken(Breach.DISORDERED, "a-1");
+    }
+
+    /** Three messages, of which only the last one is acknowledged. */
+    private void stream(String producer) {
+        for (var n = 0; n < 3; n++) {
+            history.sending(message(producer + "-" + n));
+        }
+        later(Duration.ofMillis(1));
+        history.streamed(producer + "-0");
+        history.streamed(producer + "-1");
+        history.acknowledged(producer + "-2");
+    }
+
+    @Test
     void ofConsumersTogetherNobodyAsksForOrder() {
         sendAll("a", 0, 3);
         take("x", "a-2", "a-1", "a-0");

@@ -70,6 +70,15 @@ final class SenderTest {
     }
 
     @Test
+    void aCoreProducerOfTheOrderedQueueStreamsMessages() throws Exception {
+        var client = new Client(workers, 20, 0);
+
+        send(Protocol.CORE, client, Mix.IN_ORDER);
+
+        assertThat(history.verdict().counts().unknown()).isPositive().isEqualTo(client.unconfirmed);
+    }
+
+    @Test
     void whatFailedBeforeItsCommitMustNeverCome() throws Exception {
         var client = new Client(workers, 1, 1);
 
@@ -111,7 +120,8 @@ final class SenderTest {
     }
 
     /** Fails a few times, then works; ends its sender after so many sends that worked. */
-    private static final class Client implements SendingClient, SendingClient.SideBySide, SendingClient.Withdrawing {
+    private static final class Client
+            implements SendingClient, SendingClient.SideBySide, SendingClient.Streaming, SendingClient.Withdrawing {
         private final List<String> bodies = new ArrayList<>();
         private final List<String> ids = new ArrayList<>();
         private final Workers workers;
@@ -119,6 +129,7 @@ final class SenderTest {
         private int left;
         private int failures;
         private int recoveries;
+        private int unconfirmed;
 
         Client(Workers workers, int sends, int failures) {
             this.workers = workers;
@@ -133,6 +144,12 @@ final class SenderTest {
 
         @Override
         public void sendSideBySide(List<String> sent, Duration delay) throws Exception {
+            sent(sent);
+        }
+
+        @Override
+        public void stream(List<String> sent) throws Exception {
+            unconfirmed += sent.size() - 1;
             sent(sent);
         }
 

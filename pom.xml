@@ -479,6 +479,8 @@
         <version>1.8.0</version>
         <configuration>
           <flattenMode>resolveCiFriendliesOnly</flattenMode>
+          <!-- Also for this parent, whose unresolved version the assembly plugin could not read. -->
+          <updatePomFile>true</updatePomFile>
           <outputDirectory>${project.build.directory}</outputDirectory>
         </configuration>
         <executions>

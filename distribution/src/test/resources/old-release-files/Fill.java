@@ -28,7 +28,7 @@ import org.apache.activemq.artemis.jms.client.ActiveMQXAConnectionFactory;
 import org.apache.qpid.jms.JmsConnectionFactory;
 
 /**
- * Stores one of everything in a running cluster, for StoredHomesTest to find. Notes what only it could know. Started by
+ * Stores one of everything in a running cluster, for StoredHomesContract to find. Notes what only it could know. Started by
  * make.sh, with the jars of the version that is to store it.
  */
 final class Fill {

@@ -1,15 +1,24 @@
 #!/bin/sh
-# Makes the archives beside it, and what the other files tell of the old release: make.sh INSTALLATION, which is one of it.
+# Records a release in the directory named after its commit: its stored instance directories, interface.txt, properties.txt, and
+# the results in session.txt. The requests in session.txt, keys.txt and command-lines.txt are written by hand.
+# Usage: make.sh COMMIT INSTALLATION
 set -eu
 
 here=$(cd "$(dirname "$0")" && pwd)
-installation=$1
+release=$here/$1
+installation=$2
 scratch=$(mktemp -d)
 nodes=
-trap 'kill $nodes 2>/dev/null || :; wait; rm -rf "$scratch"' EXIT
+filler=
+trap 'kill $nodes $filler 2>/dev/null || :; wait; rm -rf "$scratch"' EXIT
 
 export QUORUMMQ_SECRET_ID=AKIDstored QUORUMMQ_SECRET_KEY=secretKeyOfTheStored
-offset=3900
+# Each release has ports of its own, so that their tests can run at the same time.
+case $1 in
+    1841587) level=1 offset=3900 raft_port=16411 ;;
+    1c7f8178) level=3 offset=3910 raft_port=16421 ;;
+esac
+mqtt_client=$HOME/.m2/repository/org/eclipse/paho/org.eclipse.paho.client.mqttv3/1.2.5/org.eclipse.paho.client.mqttv3-1.2.5.jar
 
 # Files are small, an address has pages of its own, and what one gets another one gets, too.
 configure() {
@@ -30,6 +39,14 @@ configure() {
           <queue name="copies"/>\
         </anycast>\
       </address>' "$1/etc/broker.xml"
+    [ "$level" = 1 ] || sed -i -e 's/protocols=CORE,AMQP;/protocols=CORE,AMQP,OPENWIRE,STOMP,MQTT;/' \
+        -e '/ReplicationPlugin/a <property key="rehearsals" value="0"/>' \
+        -e 's/push.allowed.networks:/&127.0.0.1/' -e '/<address-settings>/i\
+    <security-settings>\
+      <security-setting match="#">\
+        <permission type="consume" roles="reader"/>\
+      </security-setting>\
+    </security-settings>' "$1/etc/broker.xml"
 }
 
 start() {
@@ -38,15 +55,38 @@ start() {
         nodes="$nodes $!"
     done
     for home in "$@"; do
-        until grep -q '^ready in' "$home/said"; do sleep 0.2; done
+        until grep -q '^ready in' "$home/said"; do
+            for process in $nodes; do kill -0 "$process"; done
+            sleep 0.2
+        done
     done
 }
 
 stop() {
     # shellcheck disable=SC2086 # several process ids
     kill $nodes
+    for process in $nodes; do wait "$process" || :; done
+    if [ -n "$filler" ]; then kill "$filler"; fi
     wait
     nodes=
+    filler=
+}
+
+# The process that fills stays as the push endpoint until the nodes have stopped.
+fill_level_3() {
+    "$1/bin/quorummq" credential set AKIDadded --role reader
+    "$1/bin/quorummq" credential set AKIDadded --secret-key=secondKeyOfTheAdded
+    "$1/bin/quorummq" tenant create acme maxQueues=1
+    "$1/bin/quorummq" credential add AKIDacme --secret-key=keyOfAcme --tenant acme --role quorummq-admin
+    : >filled
+    # ActiveMQ Classic's client would put the host name into message ids.
+    java -Dactivemq.idgenerator.hostname=localhost -cp "$installation/lib/*:$mqtt_client" "$release/FillLevel3.java" \
+        "$offset" $# "$directory/facts.properties" >filled &
+    filler=$!
+    until grep -q '^filled' filled; do
+        kill -0 $filler
+        sleep 0.2
+    done
 }
 
 # Fills the cluster of these homes and packs what an operator would take along.
@@ -58,23 +98,28 @@ store() {
     "$1/bin/quorummq" credential add AKIDadded --secret-key=keyOfTheAdded
     "$1/bin/quorummq" credential add AKIDremoved --secret-key=keyOfTheRemoved
     "$1/bin/quorummq" credential remove AKIDremoved
-    java -cp "$installation/lib/*" "$here/Fill.java" $offset $# "$directory/facts.properties"
+    java -cp "$installation/lib/*" "$here/Fill.java" "$offset" $# "$directory/facts.properties"
+    [ "$level" = 1 ] || fill_level_3 "$@"
     stop
+    for home in "$@"; do sed -i "s|^installed=.*|installed='/opt/quorummq'|" "$home/bin/quorummq"; done
     tar -C "$directory" --sort=name --owner=0 --group=0 --exclude=log --exclude=reserve --exclude=said \
-        -czf "$here/$(basename "$directory").tar.gz" .
+        --exclude=in_use.lock -czf "$release/$(basename "$directory").tar.gz" .
 }
 
 cd "$scratch"
-"$installation/bin/quorummq" create one-node/n1 --port-offset $offset
+"$installation/bin/quorummq" create one-node/n1 --port-offset "$offset"
 store one-node one-node/n1
 
 programs=$here/../../java/io/quorummq/upgrade
 javac -d classes -cp "$installation/lib/*" "$programs/PublicInterface.java" "$programs/Session.java"
-start one-node/n1
-java -cp "classes:$installation/lib/*" io.quorummq.upgrade.Session "$here/session.txt" one-node/n1 \
+"$installation/bin/quorummq" create empty --port-offset "$offset"
+configure empty
+start empty
+java -cp "classes:$installation/lib/*" io.quorummq.upgrade.Session "$release/session.txt" empty \
     $((8080 + offset)) $((9090 + offset)) $QUORUMMQ_SECRET_ID $QUORUMMQ_SECRET_KEY
 stop
-java -cp "classes:$installation/lib/*" io.quorummq.upgrade.PublicInterface >"$here/interface.txt"
+java -cp "classes:$installation/lib/*" io.quorummq.upgrade.PublicInterface >"$release/interface.txt"
+grep -o '[$]{quorummq[^}]*}' "$installation/etc/broker.xml" | sort -u >"$release/properties.txt"
 
-"$installation/bin/quorummq" create three-nodes --nodes 3 --port-offset $offset --raft-port 16411
+"$installation/bin/quorummq" create three-nodes --nodes 3 --port-offset "$offset" --raft-port "$raft_port"
 store three-nodes three-nodes/n1 three-nodes/n2 three-nodes/n3

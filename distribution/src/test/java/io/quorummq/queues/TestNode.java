@@ -36,10 +36,10 @@ public final class TestNode implements AutoCloseable, InstantSource {
     public static final Credential CREDENTIAL = new Credential("AKIDqueues", "secretKeyForTests");
 
     /**
-     * The ports of all nodes in this process, beginning with the fixed ones of the old release's stored homes. A port that is free
+     * The ports of all nodes in this process, beginning with the fixed ones of the old releases' stored homes. A port that is free
      * now may belong to a node that is restarting, or to one that opens it only when it becomes the leader.
      */
-    private static final Set<Integer> CLAIMED_PORTS = IntStream.range(3900, 3903)
+    private static final Set<Integer> CLAIMED_PORTS = IntStream.of(3900, 3901, 3902, 3910, 3911, 3912)
             .flatMap(TestNode::portsAt)
             .boxed()
             .collect(Collectors.toCollection(HashSet::new));

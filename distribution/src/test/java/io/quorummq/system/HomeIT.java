@@ -62,7 +62,7 @@ final class HomeIT {
     /** Its launcher names the installation that made it, which is gone. */
     @Test
     void anInstanceOfTheOldReleaseGoesOnWithTheInstallationThatIsNamed() throws Exception {
-        OldFiles.unpack("one-node", directory);
+        OldFiles.LEVEL_1.unpack("one-node", directory);
         var launcher = Launcher.of(directory.resolve("n1/bin/quorummq"), directory);
         var lost = launcher.run("run");
         assertThat(lost.exitCode()).isEqualTo(2);

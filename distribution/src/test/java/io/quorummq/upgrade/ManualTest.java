@@ -23,11 +23,21 @@ import java.util.stream.Collectors;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** What the manual of the first released version told people to type, call and configure goes on to work. */
+/** What the manual of each earlier release told people to type, call and configure still works. */
+@ParameterizedClass
+@EnumSource(OldFiles.class)
 final class ManualTest {
     private static final long HEAP_BYTES = 1L << 30;
     private static final Pattern PROPERTY = Pattern.compile("\\$\\{quorummq[^}]+}");
+
+    private final OldFiles release;
+
+    ManualTest(OldFiles release) {
+        this.release = release;
+    }
 
     @Test
     void everyOptionAndEveryPublicMethodIsThere() throws Exception {
@@ -47,7 +57,7 @@ final class ManualTest {
 
     @Test
     void commandsAndRequestsEndAsTheyDid(@TempDir Path directory) throws Exception {
-        try (var node = StoredCluster.ofToday("one-node", directory)) {
+        try (var node = StoredCluster.ofToday(release, "one-node", directory)) {
             var session = node.session();
             var differences = new SoftAssertions();
             for (var line : lines("session.txt")) {
@@ -89,9 +99,7 @@ final class ManualTest {
     void everyPropertyOfTheConfigurationIsTakenWithItsDefault() throws IOException {
         var today = properties(Path.of("../etc/broker.xml"));
 
-        assertThat(properties(OldRelease.files().resolve("etc/broker.xml")))
-                .isNotEmpty()
-                .isSubsetOf(today);
+        assertThat(lines("properties.txt")).isNotEmpty().isSubsetOf(today);
     }
 
     /** As {@code ${quorummq.cmq.port:8080}}. */
@@ -106,22 +114,24 @@ final class ManualTest {
         return switch (plugin) {
             case "QueuePlugin" -> EngineSettings.of(properties);
             case "ReplicationPlugin" -> ReplicationSettings.of(properties, HEAP_BYTES);
-            case "AdminPlugin" -> AdminSettings.of(properties);
-            default -> {
-                // no HTTPS without them
-                var all = new HashMap<>(Map.of("key-store", "a.p12", "key-store-password", "a"));
-                all.putAll(properties);
-                yield RestSettings.of(all, new MemoryBudget(2 * HEAP_BYTES));
-            }
+            case "AdminPlugin" -> AdminSettings.of(withHttps(properties));
+            default -> RestSettings.of(withHttps(properties), new MemoryBudget(2 * HEAP_BYTES));
         };
+    }
+
+    /** The keys for HTTPS have an effect only together. */
+    private static Map<String, String> withHttps(Map<String, String> properties) {
+        var all = new HashMap<>(Map.of("https-port", "1443", "key-store", "a.p12", "key-store-password", "a"));
+        all.putAll(properties);
+        return all;
     }
 
     private static List<String> words(String line) {
         return List.of(line.split(" +", -1));
     }
 
-    private static List<String> lines(String file) throws IOException {
-        var lines = Files.readAllLines(OldFiles.file(file));
+    private List<String> lines(String file) throws IOException {
+        var lines = Files.readAllLines(release.file(file));
         lines.removeIf(line -> line.startsWith("#"));
         return lines;
     }

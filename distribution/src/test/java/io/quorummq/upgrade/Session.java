@@ -43,7 +43,20 @@ final class Session {
     private static final Pattern HANDLE = Pattern.compile("\"receiptHandle\":\"(\\w+)\"");
     private static final Pattern CODE = Pattern.compile("\"code\":(\\d+),\"message\":\"(\\(\\d+\\))?");
 
-    private static final Set<String> OF_A_HOME = Set.of("queue", "send", "receive", "credential", "cluster", "bench");
+    private static final Set<String> OF_A_HOME = Set.of(
+            "queue",
+            "send",
+            "receive",
+            "credential",
+            "cluster",
+            "bench",
+            "topic",
+            "subscription",
+            "publish",
+            "trace",
+            "tenant",
+            "connections",
+            "definitions");
 
     private final String home;
     private final int cmqPort;

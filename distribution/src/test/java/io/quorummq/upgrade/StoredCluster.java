@@ -11,6 +11,7 @@ import io.quorummq.cmqclient.CmqClientSettings;
 import io.quorummq.config.Home;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.node.Node;
+import io.quorummq.torture.cluster.BrokerXml;
 import jakarta.jms.Connection;
 import jakarta.jms.ConnectionFactory;
 import jakarta.jms.JMSException;
@@ -30,21 +31,21 @@ import java.util.List;
 import java.util.Properties;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
 import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
 import org.apache.activemq.artemis.jms.client.ActiveMQXAConnectionFactory;
 import org.apache.qpid.jms.JmsConnectionFactory;
 
 /**
- * Homes that the old release made and filled, with today's nodes in this process and a client of each kind. The nodes' clock is put
+ * Homes that an earlier release made and filled, with today's nodes in this process and a client of each kind. The nodes' clock is put
  * forward while they are down.
  */
 final class StoredCluster implements AutoCloseable, InstantSource {
-    private static final Credential LOGIN = new Credential("AKIDstored", "secretKeyOfTheStored");
+    static final Credential LOGIN = new Credential("AKIDstored", "secretKeyOfTheStored");
     private static final Duration START_MAX = Duration.ofMinutes(2);
 
     private final String archive;
     private final FileChannel lock;
+    private final StoredPushEndpoint endpoint;
     private final List<Home> homes;
     private final Properties facts = new Properties();
     private final SecureRandom random = new SecureRandom();
@@ -52,28 +53,36 @@ final class StoredCluster implements AutoCloseable, InstantSource {
     private Running running;
 
     /** Unpacks the homes into a directory, and starts their nodes, whose clock goes on from when the homes were filled. */
-    static StoredCluster asFilled(String archive, Path directory) throws Exception {
-        return new StoredCluster(archive, directory, true);
+    static StoredCluster asFilled(OldFiles release, String archive, Path directory) throws Exception {
+        return new StoredCluster(release, archive, directory, true);
     }
 
     /** The same by this machine's clock, as commands need it that sign what they ask. */
-    static StoredCluster ofToday(String archive, Path directory) throws Exception {
-        return new StoredCluster(archive, directory, false);
+    static StoredCluster ofToday(OldFiles release, String archive, Path directory) throws Exception {
+        return new StoredCluster(release, archive, directory, false);
     }
 
-    private StoredCluster(String archive, Path directory, boolean goesOn) throws Exception {
+    private StoredCluster(OldFiles release, String archive, Path directory, boolean goesOn) throws Exception {
         this.archive = archive;
         // the homes have fixed ports: one test at a time
         lock = FileChannel.open(
-                Path.of(System.getProperty("java.io.tmpdir"), "quorummq-old-release.lock"),
+                Path.of(System.getProperty("java.io.tmpdir"), "quorummq-" + release + ".lock"),
                 StandardOpenOption.CREATE,
                 StandardOpenOption.WRITE);
         lock.lock();
-        OldFiles.unpack(archive, directory);
+        endpoint = new StoredPushEndpoint(release.pushPort());
+        release.unpack(archive, directory);
         try (var in = Files.newBufferedReader(directory.resolve("facts.properties"));
                 var files = Files.list(directory)) {
             facts.load(in);
             homes = files.filter(Files::isDirectory).sorted().map(Home::at).toList();
+        }
+        for (var home : homes) {
+            // The warm-up of followers takes seconds of a processor and uses no stored data.
+            if (!Files.readString(home.brokerXml()).contains("rehearsals")) {
+                new BrokerXml(home.directory())
+                        .replace("ReplicationPlugin\">", "$0<property key=\"rehearsals\" value=\"0\"/>");
+            }
         }
         behind = goesOn ? Duration.between(Instant.ofEpochMilli(number("filled-at")), Instant.now()) : Duration.ZERO;
         running = start();
@@ -106,11 +115,15 @@ final class StoredCluster implements AutoCloseable, InstantSource {
     }
 
     private static String addresses(List<Node> nodes, String acceptor, String protocol) {
+        return "(" + String.join(",", urls(nodes, acceptor, protocol)) + ")";
+    }
+
+    private static List<String> urls(List<Node> nodes, String acceptor, String protocol) {
         return nodes.stream()
                 .flatMap(node -> node.acceptors().stream())
                 .filter(each -> each.name().equals(acceptor))
                 .map(each -> protocol + "://" + each.host() + ":" + each.port())
-                .collect(Collectors.joining(",", "(", ")"));
+                .toList();
     }
 
     private static Connection connect(ConnectionFactory factory, String clientId) throws JMSException {
@@ -153,6 +166,16 @@ final class StoredCluster implements AutoCloseable, InstantSource {
     XAConnection xa() throws JMSException {
         return new ActiveMQXAConnectionFactory(coreAddress(running.nodes))
                 .createXAConnection(LOGIN.secretId(), LOGIN.secretKey());
+    }
+
+    /** The requests that push subscriptions have sent since the homes were unpacked. */
+    List<StoredPushEndpoint.Post> posts() {
+        return endpoint.posts();
+    }
+
+    /** The URLs of all nodes' main acceptors, of which only the leader's is open. */
+    List<String> acceptorUrls() {
+        return urls(running.nodes, "core", "tcp");
     }
 
     /** With CMQ's port and the admin port of the first node. */
@@ -204,6 +227,7 @@ final class StoredCluster implements AutoCloseable, InstantSource {
     @Override
     public void close() throws IOException, JMSException {
         running.close();
+        endpoint.close();
         lock.close();
     }
 

@@ -6,18 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** For each promise a history that keeps it, however narrowly, and one that breaks it. */
-final class HistoryTest {
-    private static final Duration LEASE = Duration.ofSeconds(30);
-    private static final Duration LONG = Duration.ofMinutes(10);
-
-    private long nanos = -5;
-    private final History history = new History(() -> nanos++);
-
+final class HistoryTest extends HistoryScenario {
     @Test
     void aMessageThatIsSentReceivedAndDeletedIsSound() {
         send("a-0");
@@ -479,112 +471,6 @@ final class HistoryTest {
     }
 
     @Test
-    void aConsumerThatIsAloneSeesEachProducersOrder() {
-        history.ordered("x");
-        sendAll("a", 0, 4);
-        sendAll("b", 0, 2);
-        take("x", "b-0", "a-0", "a-1", "b-1", "a-2", "a-1", "a-3");
-        assertSound();
-
-        sendAll("c", 0, 4);
-        take("x", "c-0", "c-2", "c-1", "c-3");
-
-        assertBroken(Breach.DISORDERED, "c-1");
-    }
-
-    @Test
-    void streamedMessagesMustArriveInOrderUnlessAFaultInterruptedTheStream() {
-        history.ordered("x");
-        stream("a");
-        take("x", "a-0", "a-2", "a-1");
-        later(LONG);
-        history.broken();
-        stream("b");
-        history.healed();
-        later(LONG);
-
-        take("x", "b-2", "b-1", "b-0");
-
-        assertBroken(Breach.DISORDERED, "a-1");
-    }
-
-    /** Three messages, of which only the last one is acknowledged. */
-    private void stream(String producer) {
-        for (var n = 0; n < 3; n++) {
-            history.sending(message(producer + "-" + n));
-        }
-        later(Duration.ofMillis(1));
-        history.streamed(producer + "-0");
-        history.streamed(producer + "-1");
-        history.acknowledged(producer + "-2");
-    }
-
-    @Test
-    void ofConsumersTogetherNobodyAsksForOrder() {
-        sendAll("a", 0, 3);
-        take("x", "a-2", "a-1", "a-0");
-
-        assertSound();
-    }
-
-    @Test
-    void delayedAndUnacknowledgedMessagesAreOutOfOrderByRight() {
-        history.ordered("x");
-        history.sending(message("a-0"));
-        history.failed("a-0");
-        history.sending(message("a-1").later(Duration.ofNanos(1), Duration.ZERO));
-        history.acknowledged("a-1");
-        sendAll("a", 2, 4);
-        take("x", "a-2", "a-0", "a-3", "a-1");
-
-        assertSound();
-    }
-
-    @Test
-    void whatALostConnectionHeldMayComeBackInOneBlock() {
-        history.ordered("x");
-        sendAll("a", 0, 5);
-        take("x", "a-0");
-        history.ordered("x");
-        take("x", "a-3", "a-1", "a-2", "a-4");
-        assertSound();
-        sendAll("a", 5, 8);
-
-        take("x", "a-6", "a-5", "a-7");
-
-        assertBroken(Breach.DISORDERED, "a-5");
-    }
-
-    @Test
-    void aLossThatTheClientDidNotNoticeMayStepBackOnceAsWell() {
-        history.ordered("x");
-        sendAll("a", 0, 4);
-        history.broken();
-        history.healed();
-        take("x", "a-2", "a-0", "a-1", "a-3");
-        assertSound();
-        sendAll("a", 4, 8);
-
-        take("x", "a-7", "a-6", "a-5", "a-4");
-
-        assertBroken(Breach.DISORDERED, "a-6", "a-5", "a-4");
-    }
-
-    @Test
-    void aLossLongAgoIsNoReasonToStepBackNow() {
-        history.ordered("x");
-        for (int n = 0; n < 5; n++) {
-            history.broken();
-            history.healed();
-        }
-        later(LONG);
-        sendAll("a", 0, 3);
-        take("x", "a-0", "a-2", "a-1");
-
-        assertBroken(Breach.DISORDERED, "a-1");
-    }
-
-    @Test
     void aStaleReceiptHandleMustBeRefused() {
         send("a-0");
         history.broken();
@@ -628,77 +514,5 @@ final class HistoryTest {
         assertThat(history.verdict().complaint())
                 .contains("20 acknowledged and never received:\n  a-0: ")
                 .contains("\n  ...\n");
-    }
-
-    private static Sent message(String name) {
-        var position = Lives.Position.of(name).orElseThrow();
-        return Sent.plain(position.producer(), position.sequence());
-    }
-
-    private void send(String name) {
-        history.sending(message(name));
-        history.acknowledged(name);
-    }
-
-    private void sendAll(String producer, int from, int until) {
-        IntStream.range(from, until).forEach(sequence -> send(producer + "-" + sequence));
-    }
-
-    private void pull(String by, String name) {
-        receive(by, name, LEASE);
-    }
-
-    private void push(String by, String name) {
-        receive(by, name, null);
-    }
-
-    private void receive(String by, String name, @Nullable Duration lease) {
-        history.received(by, name, history.now(), lease);
-    }
-
-    private void delete(String by, String... names) {
-        history.deleting(by, List.of(names));
-        history.deleted(by, List.of(names));
-    }
-
-    /** Received and deleted, and then once more. */
-    private void twice(String... names) {
-        for (var name : names) {
-            pull("x", name);
-            delete("x", name);
-            later(LONG);
-            pull("y", name);
-            delete("y", name);
-        }
-    }
-
-    /** Pushed one after the other, and all deleted. */
-    private void take(String by, String... names) {
-        for (var name : names) {
-            push(by, name);
-        }
-        for (var name : List.of(names).stream().distinct().toList()) {
-            delete(by, name);
-        }
-    }
-
-    private void later(Duration duration) {
-        nanos += duration.toNanos();
-    }
-
-    private void assertSound() {
-        var verdict = history.verdict();
-        assertThat(verdict.complaint()).as("complaint").startsWith("\n(");
-        assertThat(verdict.isSound()).isTrue();
-    }
-
-    /** Only this promise was broken, to exactly these messages. */
-    private void assertBroken(Breach breach, String... beginnings) {
-        var verdict = history.verdict();
-        assertThat(verdict.breaches()).as(verdict.complaint()).containsOnlyKeys(breach);
-        assertThat(verdict.stories(breach))
-                .map(story -> story.substring(0, story.indexOf(": ")))
-                .containsExactlyInAnyOrder(beginnings);
-        assertThat(verdict.count(breach)).isEqualTo(beginnings.length);
     }
 }

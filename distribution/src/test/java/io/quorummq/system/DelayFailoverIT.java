@@ -15,6 +15,7 @@ import io.quorummq.torture.load.Outlets;
 import io.quorummq.torture.load.Protocol;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Collections;
 import java.util.List;
@@ -80,8 +81,9 @@ final class DelayFailoverIT {
                 killAll(cluster, load);
                 awaitCount(history::acknowledgements, MESSAGES);
                 load.stopSending();
+                var allDue = Instant.now().plusSeconds(TO_SECONDS);
                 for (int death = 0; death < 2; death++) {
-                    awaitCount(history::receptions, history.receptions() + MESSAGES / 100);
+                    awaitMoreReceptions(allDue);
                     killLeader(cluster, load);
                 }
                 load.drain(TestCluster.DRAIN_MAX);
@@ -127,6 +129,13 @@ final class DelayFailoverIT {
         cluster.startAll();
         cluster.awaitWhole(PATIENCE);
         load.healed();
+    }
+
+    /** On a slow machine, the last messages may already have been received during the previous failover. */
+    private void awaitMoreReceptions(Instant allDue) {
+        var least = history.receptions() + MESSAGES / 100;
+        await().atMost(PATIENCE)
+                .until(() -> history.receptions() >= least || Instant.now().isAfter(allDue));
     }
 
     /** Waits as long as it grows. */

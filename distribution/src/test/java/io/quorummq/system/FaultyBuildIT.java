@@ -41,7 +41,7 @@ class FaultyBuildIT {
     private static final Duration LOAD_MAX = Duration.ofSeconds(90);
     private static final int RUN_SECONDS_MAX = 240;
     private static final Duration DRAIN_MAX = Duration.ofSeconds(60);
-    private static final LoadSettings SETTINGS = LoadSettings.of(120, 400).withDelaysTo(5);
+    private static final LoadSettings SETTINGS = LoadSettings.of(120, 400).withDelaysTo(15);
 
     /** By order: what is found of its victim. What is there twice may be told by when the second one came. */
     private static final Map<String, Set<Breach>> CRIMES = Map.ofEntries(

@@ -8,13 +8,21 @@ import org.jspecify.annotations.Nullable;
 
 /** Stores a message twice that was sent with a duplicate id. */
 final class Doubling extends Repetition {
+    /**
+     * OpenWire consumers acknowledge a range of messages by these ids. Two messages with the same id can shift that range, and the
+     * victim would then not be the only message that is delivered twice.
+     */
+    private static final String OPENWIRE_ID = "__HDR_MESSAGE_ID";
+
     Doubling(Order order, Scene scene) {
         super(order, scene, Duration.ZERO, false);
     }
 
     @Override
     void chooseSent(Message message, @Nullable Transaction tx) {
-        if (message.getDuplicateProperty() != null && scene().claim(message.getMessageID())) {
+        if (message.getDuplicateProperty() != null
+                && !message.containsProperty(OPENWIRE_ID)
+                && scene().claim(message.getMessageID())) {
             repeatAfter(End.COMMIT, message, tx);
         }
     }

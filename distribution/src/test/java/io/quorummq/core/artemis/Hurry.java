@@ -6,9 +6,9 @@ import io.quorummq.core.artemis.queue.GateQueue;
 /** Delivers a delayed message before its time. */
 final class Hurry extends Misdeed {
     /** A busy machine takes seconds to hand it out. */
-    private static final int EARLY_MILLIS_MIN = 4000;
+    private static final int EARLY_MILLIS_MIN = 12_000;
 
-    private static final int SEEN_MAX = 200;
+    private static final int SEEN_MAX = 5000;
 
     Hurry(Order order, Scene scene) {
         super(order, scene);

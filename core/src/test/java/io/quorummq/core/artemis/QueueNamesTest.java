@@ -79,44 +79,6 @@ class QueueNamesTest {
         assertThat(clients.receive(Protocol.AMQP, "ord")).isEqualTo("of JMS");
     }
 
-    @Test
-    void aQueueOfCreateQueueIsChangedInAnyLetterCaseWhileItsNameIsUnambiguous() throws Exception {
-        var other = new QueueName("ORD");
-        create("Ord");
-        engine.sendTo("Ord", "cleared", Duration.ZERO);
-        clients.close();
-        engine.restart();
-        clients = new Clients(engine);
-
-        setVisibilityTimeout(other);
-        TestEngine.now(queues.getExact(other).clear());
-        assertThat(engine.find("Ord").attributes().visibilityTimeout()).hasSeconds(5);
-        assertThat(engine.receiveFrom("Ord", 1, Duration.ZERO)).isEmpty();
-
-        clients.send(Protocol.CORE, "ord", "of JMS");
-        assertRefused(() -> TestEngine.now(queues.delete(other)), CmqError.QUEUE_EXISTS, "which is Ord");
-
-        TestEngine.now(queues.delete(new QueueName("ord")));
-        TestEngine.now(queues.delete(other));
-        assertThat(engine.broker().find(other)).isEmpty();
-    }
-
-    @Test
-    void aQueueOfJmsOrBrokerXmlNeedsItsExactNameEvenWithAttributes() throws Exception {
-        clients.send(Protocol.AMQP, "ord", "of JMS");
-
-        for (var name : List.of("ord", "DLQ")) {
-            setVisibilityTimeout(new QueueName(name));
-        }
-
-        assertRefused(() -> queues.getExact(new QueueName("Ord")), CmqError.QUEUE_EXISTS, "which is ord");
-        assertRefused(() -> queues.getExact(new QueueName("dlq")), CmqError.QUEUE_EXISTS, "which is DLQ");
-    }
-
-    private void setVisibilityTimeout(QueueName name) {
-        TestEngine.now(queues.getExact(name).set(AttributeChanges.none().with(Attribute.VISIBILITY_TIMEOUT, 5)));
-    }
-
     private static void assertRefused(ThrowingCallable call, CmqError error, String text) {
         assertThatThrownBy(call)
                 .extracting(thrown -> thrown instanceof CompletionException ? thrown.getCause() : thrown)

@@ -176,11 +176,6 @@ public final class ArtemisBroker implements Broker {
     }
 
     @Override
-    public boolean isCaseInsensitive(QueueRecord queue) {
-        return queue.governed() && lookup.isCreatedByApi(queue.name()) && lookup.isOnlySpelling(queue.name());
-    }
-
-    @Override
     public Optional<String> inTheWay(QueueName name) {
         return lookup.inTheWay(name);
     }

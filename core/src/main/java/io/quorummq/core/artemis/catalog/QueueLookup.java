@@ -70,22 +70,6 @@ public final class QueueLookup {
                         .min(Comparator.comparingLong(GateQueue::getID)));
     }
 
-    /** Whether the queue of exactly this name was created through the CMQ API, and not by a messaging client or by broker.xml. */
-    public boolean isCreatedByApi(QueueName name) {
-        return exact(name)
-                .filter(queue -> !queue.isAutoCreated() && !queue.isConfigurationManaged() && queue.getUser() == null)
-                .isPresent();
-    }
-
-    /** Whether no queue, subscription or divert has this name in another letter case. */
-    public boolean isOnlySpelling(QueueName name) {
-        var address = name.address();
-        return server.getPostOffice()
-                .getAllBindings()
-                .map(binding -> binding.getUniqueName().toString())
-                .noneMatch(other -> other.equalsIgnoreCase(address) && !other.equals(address));
-    }
-
     /** What has exactly this name and is no queue of CMQ's, in a few words. */
     public Optional<String> inTheWay(QueueName name) {
         var binding = server.getPostOffice().getBinding(QueueAddress.of(name));

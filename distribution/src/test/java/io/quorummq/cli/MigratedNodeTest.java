@@ -23,6 +23,7 @@ import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.core.Logger;
 import org.apache.logging.log4j.core.appender.WriterAppender;
 import org.apache.qpid.jms.JmsConnectionFactory;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 /** A migrated node accepts the same users as Artemis did, with the same permissions and encryption. */
 @Isolated("reads the log")
 final class MigratedNodeTest {
+    private static final String OVERRIDE = "brokerconfig.connectionTtlCheckInterval";
     private static final String PROPERTIES = """
             securityRoles."#".readers.browse=true
             addressConfigurations.orders.routingTypes=ANYCAST
@@ -39,6 +41,11 @@ final class MigratedNodeTest {
             acceptorConfigurations.amqp.params.keyStorePassword=storeSecret
             persistenceEnabled=false
             """;
+
+    @AfterEach
+    void removeOverride() {
+        System.clearProperty(OVERRIDE);
+    }
 
     @Test
     void propertiesAndLoginModulesApplyUnlessTheInstanceHasNotOptedIn(@TempDir Path directory) throws Exception {
@@ -78,10 +85,12 @@ final class MigratedNodeTest {
                     node.home().brokerXml(),
                     Files.readString(node.home().brokerXml())
                             .replace("protocols=AMQP", "sslEnabled=yes;protocols=AMQP"));
+            System.setProperty(OVERRIDE, "2000");
             assertThat(warningsOfRestart(node))
                     .contains(
                             node.home().etc().resolve("broker.properties") + " is ignored",
                             "sslEnabled is 'yes'",
+                            "system property " + OVERRIDE,
                             "login.config cannot be parsed");
 
             try (var reader = connect(plain, "reader", "readerSecret")) {

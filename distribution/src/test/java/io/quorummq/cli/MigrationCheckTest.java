@@ -156,6 +156,24 @@ final class MigrationCheckTest {
                 .doesNotContain("is ignored");
     }
 
+    @ParameterizedTest(name = "{1}")
+    @CsvSource(delimiter = '|', textBlock = """
+                                                                  | broker.properties
+                                                                  | brokerconfig.clusterPassword
+            <system-property-prefix>own.</system-property-prefix> | own.clusterPassword
+            """)
+    void aSystemPropertyThatOverridesTheConfigurationIsAWarning(String element, String name) {
+        old.withCore((element == null ? "" : element) + PERMISSIONS).migrateTo(created);
+        System.setProperty(name, "topSecret");
+        try {
+            assertThat(created.check(0))
+                    .contains("warning: system property " + name + ": ", "not enforced", "etc/broker.properties")
+                    .doesNotContain("Secret");
+        } finally {
+            System.clearProperty(name);
+        }
+    }
+
     @Test
     void importReadsTheJournalDirectoryOfTheProperties() throws IOException {
         old.with("data/journal/stale", "")

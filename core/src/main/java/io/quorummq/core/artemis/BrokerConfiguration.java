@@ -7,6 +7,7 @@ import io.quorummq.core.artemis.configuration.BrokerProperties;
 import io.quorummq.core.artemis.configuration.BrokerXml;
 import io.quorummq.core.artemis.configuration.Finding;
 import io.quorummq.core.artemis.configuration.SecurityReview;
+import io.quorummq.core.artemis.configuration.SystemPropertyOverrides;
 import io.quorummq.core.artemis.security.Permissions;
 import io.quorummq.core.artemis.storage.DiskLimit;
 import java.nio.file.Path;
@@ -191,7 +192,11 @@ public final class BrokerConfiguration {
 
     /** The settings that have no effect or do not work as written. Opens the key stores of the acceptors. */
     public List<Finding> findings() {
-        return Stream.concat(propertyFindings.stream(), SecurityReview.of(artemis, xml, properties).stream())
+        return Stream.of(
+                        propertyFindings,
+                        SystemPropertyOverrides.findings(artemis),
+                        SecurityReview.of(artemis, xml, properties))
+                .flatMap(List::stream)
                 .toList();
     }
 

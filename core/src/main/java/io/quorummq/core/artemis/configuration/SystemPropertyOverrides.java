@@ -1,0 +1,28 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.configuration;
+
+import static org.apache.activemq.artemis.api.config.ActiveMQDefaultConfiguration.BROKER_PROPERTIES_SYSTEM_PROPERTY_NAME;
+
+import java.util.List;
+import org.apache.activemq.artemis.core.config.Configuration;
+
+/**
+ * Finds the system properties that Artemis applies to its configuration when it starts. By then the node has already checked the
+ * configuration and decided whether to enforce permissions.
+ */
+public final class SystemPropertyOverrides {
+    private SystemPropertyOverrides() {}
+
+    /** One warning for each such property of this process. Values are left out, because they may be passwords. */
+    public static List<Finding> findings(Configuration artemis) {
+        return System.getProperties().stringPropertyNames().stream()
+                .filter(name -> name.equals(BROKER_PROPERTIES_SYSTEM_PROPERTY_NAME)
+                        || name.startsWith(artemis.getSystemPropertyPrefix()))
+                .sorted()
+                .map(name -> Finding.warning("system property " + name + ": its settings are applied without being"
+                        + " checked, and permissions that are set only this way are not enforced. Move the settings to"
+                        + " etc/" + BrokerProperties.FILE + ", create the empty file etc/" + BrokerProperties.OPT_IN
+                        + " and remove the system property"))
+                .toList();
+    }
+}

@@ -5,12 +5,14 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyP
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaMethodCall;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import io.quorummq.replication.identity.MemberIdentity;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
@@ -224,6 +226,14 @@ final class ArchitectureTest {
                         "org.jspecify..",
                         "org.slf4j..")
                 .check(product);
+    }
+
+    /** The tests of this safety rule prove nothing if the product decides by a copy of it. */
+    @Test
+    void theProductAppliesTheRuleForStartingWithAnEmptyDirectory() {
+        var rule = product.get(MemberIdentity.State.class).getMethod("mayBeginEmpty");
+
+        assertThat(rule.getCallsOfSelf()).as("calls of %s", rule.getName()).isNotEmpty();
     }
 
     @Test

@@ -24,6 +24,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** With a {@code failover:} URL, ActiveMQ Classic's client rejects ids that it has seen. It still gets what is delivered again. */
 final class DuplicateDetectionTest {
@@ -150,6 +152,53 @@ final class DuplicateDetectionTest {
         assertThat(moved.getJMSMessageID()).isEqualTo(published.getJMSMessageID());
         assertThat(Collections.list((Enumeration<?>) moved.getPropertyNames()).toString())
                 .doesNotContain("QMQ", "dlqDeliveryFailureCause");
+    }
+
+    /** The consumer holds a copy, many other messages and a second copy, and acknowledges the last message that it has received. */
+    @ParameterizedTest
+    @CsvSource({
+        "range, tcp://%s, 2, 0",
+        "individual, tcp://%s, 4, 101",
+        "range-failover, failover:(tcp://%s), 2, 0",
+        "individual-failover, failover:(tcp://%s), 4, 101"
+    })
+    void anAcknowledgementTellsTwoMessagesWithTheSameIdApart(String queue, String url, int mode, int left)
+            throws JMSException {
+        var topic = queue + "-topic";
+        var parked = queue + "-parked";
+        cmq.call("CreateTopic", Map.of("topicName", topic)).join();
+        for (var name : List.of(queue, parked)) {
+            cmq.createQueue(name, Map.of()).join();
+            cmq.call(
+                            "Subscribe",
+                            Map.of("topicName", topic, "subscriptionName", name, "protocol", "queue", "endpoint", name))
+                    .join();
+        }
+        var published = session.createTextMessage("text");
+        session.createProducer(session.createTopic(topic)).send(published);
+        var all = new ArrayList<>(List.of(published.getJMSMessageID()));
+        all.addAll(send(queue, 100));
+
+        try (var other = ClassicClient.at(url.formatted("127.0.0.1:" + node.port(Port.CORE)))
+                .createConnection(TestNode.CREDENTIAL.secretId(), TestNode.CREDENTIAL.secretKey())) {
+            other.start();
+            var holding = other.createSession(false, mode);
+            var consumer = holding.createConsumer(holding.createQueue(queue));
+            assertThat(ids(consumer, all.size())).isEqualTo(all);
+            cmq.call("MoveMessages", Map.of("queueName", parked, "targetQueue", queue))
+                    .join();
+            var copy = consumer.receive(PATIENCE);
+            assertThat(copy.getJMSMessageID()).isEqualTo(published.getJMSMessageID());
+
+            copy.acknowledge();
+        }
+
+        var expected = new ArrayList<>(all.subList(0, left));
+        expected.addAll(send(queue, 1));
+        var consumer = consumer(queue);
+        for (var id : expected) {
+            assertThat(consumer.receive(PATIENCE).getJMSMessageID()).isEqualTo(id);
+        }
     }
 
     @Test

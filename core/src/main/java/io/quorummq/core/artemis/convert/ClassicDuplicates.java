@@ -2,8 +2,11 @@
 package io.quorummq.core.artemis.convert;
 
 import io.quorummq.core.artemis.message.OpenWire;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
+import java.util.WeakHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import org.apache.activemq.artemis.api.core.Message;
@@ -20,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The client compares the producer and the sequence number of an id, but shows the application its text if it has one. Rewound
  * messages therefore get a new producer and number at once, which keeps their order. Any other message gets them after it was rejected.
+ *
+ * <p>A message is also renumbered if its consumer may still hold another one with the same id. Acknowledgements name messages by
+ * id, and Artemis would apply them to the first match.
  */
 public final class ClassicDuplicates {
     /** How the reasons begin that a consumer and the session of an application server give. */
@@ -31,6 +37,7 @@ public final class ClassicDuplicates {
     private final Predicate<MessageReference> isRewound;
     private final String producer = "ID:redelivery-" + UUID.randomUUID() + ":1:1:1";
     private final AtomicLong sequence = new AtomicLong();
+    private final Map<ServerConsumer, DeliveredIds> delivered = Collections.synchronizedMap(new WeakHashMap<>());
 
     /** Marks a message that a client has rejected as a duplicate. */
     private enum Rejected {
@@ -66,9 +73,19 @@ public final class ClassicDuplicates {
     /** Returns the reference to hand to the session of this consumer. */
     MessageReference forDelivery(MessageReference ref, ServerConsumer consumer, SessionCallback session)
             throws ReflectiveOperationException {
-        var needsNewId = OpenWire.PROTOCOL.equals(consumer.getConnectionProtocolName())
-                && (ref.getProtocolData(Rejected.class) != null || (isRewound.test(ref) && detectsDuplicates(session)));
-        return needsNewId ? new RenumberingReference(ref) : ref;
+        if (!OpenWire.PROTOCOL.equals(consumer.getConnectionProtocolName())) {
+            return ref;
+        }
+        var needsNewId =
+                ref.getProtocolData(Rejected.class) != null || (isRewound.test(ref) && detectsDuplicates(session));
+        return new RenumberingReference(ref, consumer, needsNewId);
+    }
+
+    private boolean isRepeated(Object id, ServerConsumer consumer) {
+        return !consumer.isBrowseOnly()
+                && !delivered
+                        .computeIfAbsent(consumer, key -> new DeliveredIds())
+                        .add(id, consumer);
     }
 
     private static boolean detectsDuplicates(SessionCallback session) throws ReflectiveOperationException {
@@ -87,10 +104,14 @@ public final class ClassicDuplicates {
     /** Artemis attaches the id of the converted message to its reference, to match acknowledgements, just before it sends it. */
     private final class RenumberingReference extends GroupFirstMessageReference {
         private final MessageReference shown;
+        private final ServerConsumer consumer;
+        private final boolean needsNewId;
 
-        RenumberingReference(MessageReference shown) {
+        RenumberingReference(MessageReference shown, ServerConsumer consumer, boolean needsNewId) {
             super(SimpleString.of(""), shown);
             this.shown = shown;
+            this.consumer = consumer;
+            this.needsNewId = needsNewId;
         }
 
         @Override
@@ -100,6 +121,13 @@ public final class ClassicDuplicates {
 
         @Override
         public <T> void setProtocolData(Class<T> type, T id) {
+            if (needsNewId || isRepeated(id, consumer)) {
+                renumber(type, id);
+            }
+            super.setProtocolData(type, id);
+        }
+
+        private void renumber(Class<?> type, Object id) {
             try {
                 var producerType = type.getMethod("getProducerId").getReturnType();
                 type.getMethod("setTextView", String.class).invoke(id, id.toString());
@@ -109,7 +137,6 @@ public final class ClassicDuplicates {
             } catch (ReflectiveOperationException e) {
                 throw new IllegalStateException("Failed to renumber an OpenWire message id", e);
             }
-            super.setProtocolData(type, id);
         }
     }
 }

@@ -58,6 +58,10 @@ final class RetainedMessages {
         if (!published.getBooleanProperty(MQTTUtil.MQTT_MESSAGE_RETAIN_KEY)) {
             return;
         }
+        var address = server.getAddressInfo(published.getAddressSimpleString());
+        if (address != null && address.isTemporary()) {
+            return; // sending there needs no permission, and the value would outlive the address
+        }
         var name = SimpleString.of(MQTTUtil.MQTT_RETAIN_ADDRESS_PREFIX + published.getAddress());
         var queue = server.locateQueue(name);
         if (queue == null && !isEmpty(published)) {

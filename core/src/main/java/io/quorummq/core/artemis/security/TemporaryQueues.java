@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.security;
 
+import io.quorummq.core.artemis.tenant.Owners;
 import io.quorummq.core.credential.Credential;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -42,11 +43,16 @@ final class TemporaryQueues {
             return false;
         }
         var known = server.get().getAddressInfo(SimpleString.of(address));
+        if (permission == CheckType.SEND
+                && hasDottedPrefix(address)
+                && (known == null || hasWildcardSubscriber(address))) {
+            return false;
+        }
         return (known == null || known.isTemporary())
                 && (permission != CheckType.DELETE_NON_DURABLE_QUEUE || isCreator(credential, queue));
     }
 
-    /** Whether client libraries generate names of this form. None is a wildcard, or lies below an application's address. */
+    /** Whether client libraries generate names of this form. None is a wildcard, or lies below an internal address. */
     boolean isGenerated(String name) {
         if (UUID.isUUID(name)) {
             return true;
@@ -54,7 +60,25 @@ final class TemporaryQueues {
         var wildcards = server.get().getConfiguration().getWildcardConfiguration();
         return OPENWIRE.matcher(name).matches()
                 && !wildcards.isWild(name)
-                && (name.startsWith("ID:") || name.indexOf(wildcards.getDelimiter()) < 0);
+                && !(name.startsWith("$") && hasDottedPrefix(name));
+    }
+
+    /** Whether the client has set a prefix that can place the name below an application's address. */
+    private boolean hasDottedPrefix(String name) {
+        var wildcards = server.get().getConfiguration().getWildcardConfiguration();
+        return !name.startsWith("ID:") && name.indexOf(wildcards.getDelimiter()) >= 0;
+    }
+
+    /** Whether a subscription such as {@code orders.#} would receive what is sent to this address. */
+    private boolean hasWildcardSubscriber(String address) {
+        var wildcards = server.get().getConfiguration().getWildcardConfiguration();
+        var target = new AddressPattern(address, wildcards);
+        return server.get()
+                .getPostOffice()
+                .getAllBindings()
+                .map(binding -> binding.getAddress().toString())
+                .filter(bound -> wildcards.isWild(bound) && !Owners.spansAll(bound, wildcards))
+                .anyMatch(bound -> new AddressPattern(bound, wildcards).meets(target));
     }
 
     private boolean isCreator(Credential credential, @Nullable String queue) {

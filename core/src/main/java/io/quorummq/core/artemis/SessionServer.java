@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis;
 
+import io.quorummq.core.artemis.message.OpenWire;
 import io.quorummq.core.artemis.part.PrivateField;
 import io.quorummq.core.artemis.queue.EngineContext;
 import io.quorummq.core.artemis.security.CredentialSecurityManager;
@@ -87,7 +88,7 @@ abstract class SessionServer extends ActiveMQServerImpl {
             String securityDomain,
             boolean isLegacyProducer)
             throws Exception {
-        if ("OPENWIRE".equals(connection.getProtocolName())) {
+        if (OpenWire.PROTOCOL.equals(connection.getProtocolName())) {
             // The connection has no client id yet when its user logs in.
             security.checkClientId(username, connection.getClientID(), connection);
         }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.convert;
 
+import io.quorummq.core.artemis.message.OpenWire;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -30,7 +31,7 @@ public final class RequestIds implements ActiveMQServerMessagePlugin {
     private static final int ID_CHARACTERS_MAX = 256;
 
     private static final String PREFIX = "ID:";
-    private static final SimpleString CLASSIC_ID = SimpleString.of("__HDR_MESSAGE_ID");
+    private static final SimpleString CLASSIC_ID = SimpleString.of(OpenWire.MESSAGE_ID);
     /** Stands between the id of the node and the number of the message, in what a client of ActiveMQ Classic is shown. */
     private static final String NUMBERED = ":-1:-1:";
 

@@ -14,7 +14,6 @@ import org.apache.activemq.artemis.core.protocol.core.impl.RemotingConnectionImp
 import org.apache.activemq.artemis.core.protocol.core.impl.wireformat.SessionSendContinuationMessage;
 import org.apache.activemq.artemis.core.protocol.core.impl.wireformat.SessionSendMessage;
 import org.apache.activemq.artemis.core.server.ServerSession;
-import org.apache.activemq.artemis.spi.core.protocol.AbstractRemotingConnection;
 import org.apache.activemq.artemis.utils.actors.Actor;
 
 /** The input of a core connection. Each of its sessions queues packets in an actor of its own. */
@@ -22,8 +21,6 @@ final class CoreInput extends FramedInput {
     private static final VarHandle CHANNELS = PrivateField.of(RemotingConnectionImpl.class, "channels", Map.class);
     private static final VarHandle PACKET_ACTOR =
             PrivateField.of(ServerSessionPacketHandler.class, "packetActor", Actor.class);
-    private static final VarHandle DATA_RECEIVED =
-            PrivateField.of(AbstractRemotingConnection.class, "dataReceived", boolean.class);
 
     private final RemotingConnectionImpl connection;
     private final Map<?, ?> channels;
@@ -71,7 +68,7 @@ final class CoreInput extends FramedInput {
     /** Core clients choose their own time to live, which may be a few seconds. */
     @Override
     public void keepAlive() {
-        DATA_RECEIVED.setVolatile((AbstractRemotingConnection) connection, true);
+        markDataReceived(connection);
     }
 
     @Override

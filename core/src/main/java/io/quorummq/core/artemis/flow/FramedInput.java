@@ -5,9 +5,16 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelPipeline;
 import io.netty.handler.codec.ByteToMessageDecoder;
+import io.quorummq.core.artemis.part.PrivateField;
+import java.lang.invoke.VarHandle;
+import org.apache.activemq.artemis.spi.core.protocol.AbstractRemotingConnection;
+import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 
 /** The input of a protocol whose frames a Netty decoder assembles in direct memory, with no useful limit on their size. */
 abstract class FramedInput implements ProtocolInput {
+    private static final VarHandle DATA_RECEIVED =
+            PrivateField.of(AbstractRemotingConnection.class, "dataReceived", boolean.class);
+
     private long bytesSinceLastFrame;
 
     /** Observes the frame decoder, which is the last decoder of the pipeline. */
@@ -35,5 +42,10 @@ abstract class FramedInput implements ProtocolInput {
     @Override
     public final long partialBytes() {
         return bytesSinceLastFrame;
+    }
+
+    /** Makes Artemis' next check of the time to live count the connection as active. */
+    static void markDataReceived(RemotingConnection connection) {
+        DATA_RECEIVED.setVolatile((AbstractRemotingConnection) connection, true);
     }
 }

@@ -7,15 +7,12 @@ import java.lang.invoke.VarHandle;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.core.protocol.mqtt.MQTTProtocolHandler;
 import org.apache.activemq.artemis.core.server.ServerSession;
-import org.apache.activemq.artemis.spi.core.protocol.AbstractRemotingConnection;
 import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 import org.apache.activemq.artemis.utils.actors.Actor;
 
 /** The input of an MQTT connection. Artemis queues its packets in one actor. */
 final class MqttInput extends FramedInput {
     private static final VarHandle ACTOR = PrivateField.of(MQTTProtocolHandler.class, "mqttMessageActor", Actor.class);
-    private static final VarHandle DATA_RECEIVED =
-            PrivateField.of(AbstractRemotingConnection.class, "dataReceived", boolean.class);
 
     private final RemotingConnection connection;
     private final Object actor;
@@ -35,7 +32,7 @@ final class MqttInput extends FramedInput {
 
     @Override
     public void keepAlive() {
-        DATA_RECEIVED.setVolatile(connection, true);
+        markDataReceived(connection);
     }
 
     @Override

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.limit;
 
+import io.quorummq.core.artemis.message.OpenWire;
 import io.quorummq.core.artemis.part.PrivateField;
 import io.quorummq.core.limit.Limit;
 import java.lang.invoke.VarHandle;
@@ -131,7 +132,7 @@ public final class OpenTransaction extends TransactionOperationAbstract {
         if (connection instanceof ActiveMQProtonRemotingConnection amqp) {
             return amqp.getAmqpConnection()::runLater;
         }
-        return connection != null && SessionUsage.OPENWIRE.equals(connection.getProtocolName())
+        return connection != null && OpenWire.PROTOCOL.equals(connection.getProtocolName())
                 ? (Executor) CONNECTION_EXECUTOR.get(connection)
                 : server.getThreadPool();
     }

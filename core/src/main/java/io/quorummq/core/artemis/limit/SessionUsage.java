@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.limit;
 
+import io.quorummq.core.artemis.message.OpenWire;
 import io.quorummq.core.thread.Unattended;
 import java.time.Duration;
 import java.util.HashSet;
@@ -20,7 +21,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SessionUsage {
     static final String CORE = "CORE";
-    static final String OPENWIRE = "OPENWIRE";
 
     /** Lets Artemis finish the subscriptions of the current MQTT packet. */
     private static final Duration MQTT_DISCONNECT_DELAY = Duration.ofSeconds(1);
@@ -72,7 +72,7 @@ public final class SessionUsage {
     }
 
     public boolean isOpenWire() {
-        return OPENWIRE.equals(protocol);
+        return OpenWire.PROTOCOL.equals(protocol);
     }
 
     /** Whether the client sends the messages of a transaction without waiting for responses, and ignores errors. */

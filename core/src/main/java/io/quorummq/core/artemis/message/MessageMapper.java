@@ -43,7 +43,7 @@ public final class MessageMapper {
     /** Beside Artemis' {@code _AMQ_ORIG_QUEUE}; AMQP receivers see both as annotations that begin with {@code x-opt-}. */
     static final SimpleString DEAD_LETTER_REASON = SimpleString.of("_AMQ_DEAD_LETTER_REASON");
 
-    private static final SimpleString OPENWIRE_ID = SimpleString.of("__HDR_MESSAGE_ID");
+    private static final SimpleString OPENWIRE_ID = SimpleString.of(OpenWire.MESSAGE_ID);
     private static final Symbol DELIVERY_TIME = Symbol.valueOf("x-opt-delivery-time");
     private static final Symbol JMS_TYPE = Symbol.valueOf("x-opt-jms-msg-type");
     private static final byte JMS_TEXT = 5;

@@ -9,5 +9,8 @@ public final class OpenWire {
     /** The beginning of the addresses on which the broker notifies clients of events. */
     public static final String ADVISORY_PREFIX = "ActiveMQ.Advisory.";
 
+    /** The property in which Artemis stores the id that an OpenWire producer gave a message. */
+    public static final String MESSAGE_ID = "__HDR_MESSAGE_ID";
+
     private OpenWire() {}
 }

@@ -117,6 +117,15 @@ final class InMemoryBroker implements Broker {
     }
 
     @Override
+    public boolean isCaseInsensitive(QueueRecord queue) {
+        return queue.governed()
+                && queues().stream()
+                                .filter(any -> any.name().matches(queue.name()))
+                                .count()
+                        == 1;
+    }
+
+    @Override
     public synchronized List<QueueRecord> queues() {
         looked();
         return queues.values().stream()

@@ -63,10 +63,6 @@ final class RefusalsTest {
             UnbindDeadLetterQueue | queueName=orders                       | 4000 (10730)deadLetter queue not exist
             DeleteQueue | queueName=dead                                   | 4000 (10750)it is not allowed to be deleted when the queue is dead letter queue (queueName=dead, allowed: a queue that gets no dead letters; this one gets those of source)
             DeleteQueue | queueName=none                                   | 4440 (10100)queue is not existed, or deleted
-            DeleteQueue | queueName=Orders                                 | 4460 (10210)queue is already existed,case insensitive
-            ClearQueue | queueName=Orders                                  | 4460 (10210)queue is already existed,case insensitive
-            SetQueueAttributes | queueName=Orders pollingWaitSeconds=1     | 4460 (10210)queue is already existed,case insensitive
-            UnbindDeadLetterQueue | queueName=Source                       | 4460 (10210)queue is already existed,case insensitive
             GetQueueAttributes | queueName=none                            | 4440 (10100)queue is not existed, or deleted
             ClearQueue | queueName=none                                    | 4440 (10100)queue is not existed, or deleted
             QueryQueueRoute | queueName=none                               | 4440 (10100)queue is not existed, or deleted

@@ -5,6 +5,7 @@ import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.artemis.amqp.AmqpConnections;
 import io.quorummq.core.artemis.broker.ArtemisBroker;
+import io.quorummq.core.artemis.catalog.CaseConflicts;
 import io.quorummq.core.artemis.catalog.CreationTimes;
 import io.quorummq.core.artemis.catalog.DeletedTemporaryQueues;
 import io.quorummq.core.artemis.catalog.DeletionRules;
@@ -128,6 +129,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
                 tenants,
                 creationTimes,
                 new Spellings(server, queues),
+                new CaseConflicts(server, queues, context.level()),
                 new QueueRecords(server, queues, creationTimes),
                 new LeaseLoader(queues),
                 new RewindEngine(server, context, settings.rewindDiskMax()),

@@ -92,6 +92,14 @@ public interface Broker {
         return Optional.empty();
     }
 
+    /**
+     * Whether this queue may be changed, cleared and deleted by its name in another letter case: CreateQueue created it, and no other
+     * queue has had a name that differs only in case while it existed.
+     */
+    default boolean isCaseInsensitive(QueueRecord queue) {
+        return false;
+    }
+
     /** What the credential of this id lacks to do this with a queue, as broker.xml calls it; empty if it may. */
     default Optional<String> lacking(String account, Permission permission, QueueName queue) {
         return Optional.empty();

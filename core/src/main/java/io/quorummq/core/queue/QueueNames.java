@@ -9,7 +9,7 @@ import java.util.Optional;
 
 /**
  * What a name means to a caller of CMQ. What reads or sends forgives letter case, as CMQ does. What deletes, clears or changes takes
- * the exact name: JMS and AMQP may have made a second queue that differs in case alone. A name for which one call says "exists"
+ * the exact name unless the queue {@linkplain Broker#isCaseInsensitive cannot be mistaken} for one of JMS or AMQP. A name for which one call says "exists"
  * (4460/10210) is never one for which another says "does not exist" (4440/10100).
  */
 final class QueueNames {
@@ -25,10 +25,10 @@ final class QueueNames {
         return broker.find(name).orElseThrow(() -> missing(broker, name));
     }
 
-    /** The queue of exactly this name. */
-    static QueueRecord exact(Broker broker, QueueName name) {
+    /** The queue of exactly this name, or the only one that the name can mean. */
+    static QueueRecord unambiguous(Broker broker, QueueName name) {
         var found = forgiving(broker, name);
-        if (!found.name().equals(name)) {
+        if (!found.name().equals(name) && !broker.isCaseInsensitive(found)) {
             throw CmqError.QUEUE_EXISTS.because("queueName", name, "the exact name, which is " + found.name());
         }
         return found;

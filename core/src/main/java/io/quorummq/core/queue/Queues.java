@@ -234,14 +234,17 @@ public final class Queues {
         return new CmqQueue(broker, queue, this);
     }
 
-    /** The queue of exactly this name, to change or clear it; refuses as {@link #get} does, and with 4460/10210 another case. */
+    /**
+     * The queue of this name, to change or clear it. Fails as {@link #get} does, and with 4460/10210 for another letter case, unless
+     * the queue {@linkplain Broker#isCaseInsensitive is case-insensitive}.
+     */
     public CmqQueue getExact(QueueName name) {
         var broker = broker();
-        return new CmqQueue(broker, QueueNames.exact(broker, name.in(tenant)), this);
+        return new CmqQueue(broker, QueueNames.unambiguous(broker, name.in(tenant)), this);
     }
 
     /**
-     * Deletes the queue of exactly this name and all it holds; refuses as {@link #getExact} does, with 4440/10100 only when an earlier
+     * Deletes the queue of this name and all it holds; refuses as {@link #getExact} does, with 4440/10100 only when an earlier
      * deletion is durable, and with 4000/10750 while it is the dead-letter queue of another,
      * or of a subscription.
      */
@@ -335,7 +338,7 @@ public final class Queues {
 
     /** Runs a change of one queue after all earlier changes, on the queue as it is by then. */
     <T> CompletionStage<T> change(Broker broker, QueueName name, Change<T> change) {
-        return changes.run(broker, () -> change.apply(QueueNames.exact(broker, name.in(tenant)), all(broker)));
+        return changes.run(broker, () -> change.apply(QueueNames.unambiguous(broker, name.in(tenant)), all(broker)));
     }
 
     private Broker broker() {

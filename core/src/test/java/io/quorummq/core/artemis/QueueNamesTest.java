@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorummq.core.CmqError;
 import io.quorummq.core.CmqException;
+import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.Limits;
 import io.quorummq.core.artemis.Clients.Protocol;
 import io.quorummq.core.message.NewMessage;
@@ -77,6 +78,87 @@ class QueueNamesTest {
 
         assertThat(engine.find("ord").governed()).isFalse();
         assertThat(clients.receive(Protocol.AMQP, "ord")).isEqualTo("of JMS");
+    }
+
+    @Test
+    void aQueueOfCreateQueueIsChangedInAnyLetterCaseWhileItsNameIsUnambiguous() throws Exception {
+        var other = new QueueName("ORD");
+        create("Ord");
+        engine.sendTo("Ord", "cleared", Duration.ZERO);
+        restart();
+
+        setVisibilityTimeout(other);
+        TestEngine.now(queues.getExact(other).clear());
+        assertThat(engine.find("Ord").attributes().visibilityTimeout()).hasSeconds(5);
+        assertThat(engine.receiveFrom("Ord", 1, Duration.ZERO)).isEmpty();
+
+        TestEngine.now(queues.delete(other));
+        assertThat(engine.broker().find(other)).isEmpty();
+    }
+
+    @Test
+    void repeatedRequestsForADeletedQueueNeverHitOneThatDiffersOnlyInCase() throws Exception {
+        var twin = new QueueName("ORD");
+        create("ord");
+        engine.sendTo("ord", "kept", Duration.ZERO);
+        clients.send(Protocol.CORE, "ORD", "of JMS");
+        assertExactNameRequired(new QueueName("Ord"), "ord");
+
+        TestEngine.now(queues.delete(twin));
+
+        assertExactNameRequired(twin, "ord");
+        restart();
+        assertExactNameRequired(twin, "ord");
+        assertThat(engine.take("ord", 1)).containsExactly("kept");
+
+        TestEngine.now(queues.delete(new QueueName("ord")));
+        create("ord");
+        assertThat(queues.getExact(twin).queue().name().value()).isEqualTo("ord");
+    }
+
+    @Test
+    void theExactNameIsRequiredBelowFeatureLevel4() throws Exception {
+        engine.featureLevel(FeatureLevel.TOPICS);
+        create("alone");
+        create("ord");
+        clients.send(Protocol.CORE, "ORD", "of JMS");
+        TestEngine.now(queues.delete(new QueueName("ORD")));
+        assertExactNameRequired(new QueueName("ALONE"), "alone");
+
+        engine.featureLevel(FeatureLevel.OWNERSHIP);
+
+        assertExactNameRequired(new QueueName("ORD"), "ord");
+        TestEngine.now(queues.delete(new QueueName("ALONE")));
+        assertThat(engine.broker().find(new QueueName("alone"))).isEmpty();
+    }
+
+    private void assertExactNameRequired(QueueName given, String exact) {
+        var text = "which is " + exact;
+        assertRefused(() -> TestEngine.now(queues.delete(given)), CmqError.QUEUE_EXISTS, text);
+        CHANGES.forEach((action, change) ->
+                assertRefused(() -> change.apply(queues.getExact(given)), CmqError.QUEUE_EXISTS, text));
+    }
+
+    private void restart() throws Exception {
+        clients.close();
+        engine.restart();
+        clients = new Clients(engine);
+    }
+
+    @Test
+    void aQueueOfJmsOrBrokerXmlNeedsItsExactNameEvenWithAttributes() throws Exception {
+        clients.send(Protocol.AMQP, "ord", "of JMS");
+
+        for (var name : List.of("ord", "DLQ")) {
+            setVisibilityTimeout(new QueueName(name));
+        }
+
+        assertRefused(() -> queues.getExact(new QueueName("Ord")), CmqError.QUEUE_EXISTS, "which is ord");
+        assertRefused(() -> queues.getExact(new QueueName("dlq")), CmqError.QUEUE_EXISTS, "which is DLQ");
+    }
+
+    private void setVisibilityTimeout(QueueName name) {
+        TestEngine.now(queues.getExact(name).set(AttributeChanges.none().with(Attribute.VISIBILITY_TIMEOUT, 5)));
     }
 
     private static void assertRefused(ThrowingCallable call, CmqError error, String text) {

@@ -4,6 +4,7 @@ package io.quorummq.core.artemis.broker;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.FeatureLevel;
 import io.quorummq.core.Permission;
+import io.quorummq.core.artemis.catalog.CaseConflicts;
 import io.quorummq.core.artemis.catalog.DeletionRules;
 import io.quorummq.core.artemis.catalog.QueueLookup;
 import io.quorummq.core.artemis.catalog.QueueRecords;
@@ -173,6 +174,11 @@ public final class ArtemisBroker implements Broker {
     @Override
     public Optional<QueueRecord> findMeant(QueueName name) {
         return spellings.queue(name).flatMap(records::of);
+    }
+
+    @Override
+    public boolean isCaseInsensitive(QueueRecord queue) {
+        return queue.governed() && context.part(CaseConflicts.class).isCaseInsensitive(queue.name());
     }
 
     @Override

@@ -260,6 +260,10 @@ final class HalfQueue implements HalfMessages {
             return;
         }
         var due = checkBacks.ask(poll.listener, poll.max, clock.millis());
+        if (due.isEmpty()) {
+            // Messages without an owner belong to every credential.
+            due = checkBacks.ask(HalfMessage.Sender.ofCmq(""), poll.max, clock.millis());
+        }
         if (due.isEmpty() && poll.mayWait()) {
             return;
         }

@@ -3,6 +3,7 @@ package io.quorummq.queues;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorummq.core.credential.Credential;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -12,17 +13,23 @@ import org.apache.activemq.transport.stomp.StompConnection;
 import org.apache.activemq.transport.stomp.StompFrame;
 
 /** The STOMP client of ActiveMQ Classic, with frames written as one line: the command, then headers, separated by spaces. */
-final class StompTestClient implements AutoCloseable {
+public final class StompTestClient implements AutoCloseable {
     private final StompConnection connection = new StompConnection();
     private final Deque<StompFrame> messages = new ArrayDeque<>();
 
-    StompTestClient(int port) throws IOException {
+    public StompTestClient(int port) throws IOException {
         connection.open("127.0.0.1", port);
     }
 
     /** Returns the broker's response. */
     StompFrame connect(String user, String version, String headers) throws Exception {
-        write("CONNECT accept-version:" + version + " login:" + user + " passcode:" + SharedNode.KEY + " " + headers);
+        return connect(new Credential(user, SharedNode.KEY), version, headers);
+    }
+
+    /** Returns the broker's response. */
+    public StompFrame connect(Credential credential, String version, String headers) throws Exception {
+        write("CONNECT accept-version:" + version + " login:" + credential.secretId() + " passcode:"
+                + credential.secretKey() + " " + headers);
         connection.setVersion(version);
         return next();
     }
@@ -47,11 +54,11 @@ final class StompTestClient implements AutoCloseable {
     }
 
     /** Sends a frame and waits for its receipt. */
-    void confirm(String line) throws Exception {
+    public void confirm(String line) throws Exception {
         assertReceipt(request(line, ""));
     }
 
-    void send(String headers, String... bodies) throws Exception {
+    public void send(String headers, String... bodies) throws Exception {
         for (var body : bodies) {
             assertReceipt(request("SEND " + headers, body));
         }
@@ -70,13 +77,13 @@ final class StompTestClient implements AutoCloseable {
         return frame;
     }
 
-    StompFrame receive() throws Exception {
+    public StompFrame receive() throws Exception {
         var message = messages.isEmpty() ? next() : messages.remove();
         assertThat(message.getAction()).as(message.toString()).isEqualTo("MESSAGE");
         return message;
     }
 
-    List<StompFrame> receive(int count) throws Exception {
+    public List<StompFrame> receive(int count) throws Exception {
         var received = new ArrayList<StompFrame>();
         while (received.size() < count) {
             received.add(receive());
@@ -84,12 +91,12 @@ final class StompTestClient implements AutoCloseable {
         return received;
     }
 
-    List<String> bodies(int count) throws Exception {
+    public List<String> bodies(int count) throws Exception {
         return receive(count).stream().map(StompFrame::getBody).toList();
     }
 
     /** The headers by which an ACK or NACK frame names this message. */
-    static String naming(StompFrame message) {
+    public static String naming(StompFrame message) {
         var headers = message.getHeaders();
         return headers.containsKey("ack")
                 ? " id:" + headers.get("ack")

@@ -1,12 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.system;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.quorummq.cluster.ClusterStatus;
 import io.quorummq.cmqclient.CmqClient;
 import io.quorummq.cmqclient.CmqReply;
 import io.quorummq.cmqclient.ReceivedMessage;
+import io.quorummq.core.FeatureLevel;
+import io.quorummq.torture.cluster.BrokerXml;
 import io.quorummq.torture.cluster.LocalCluster;
 import jakarta.jms.Session;
 import java.nio.file.Path;
@@ -47,9 +51,19 @@ final class LeaseFailoverIT {
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
         cluster = TestCluster.in(directory).create();
+        for (var node : cluster.nodes()) {
+            new BrokerXml(node.home()).replace("protocols=CORE,", "protocols=STOMP,MQTT,CORE,");
+        }
         cluster.startAll();
         cluster.awaitWhole(TestCluster.PATIENCE);
         cmq = cluster.cmq(cluster.nodes().get(0));
+        // MQTT's wills are stored from this level on.
+        await().atMost(TestCluster.PATIENCE).until(() -> featureLevel() >= FeatureLevel.OWNERSHIP);
+    }
+
+    private static int featureLevel() throws Exception {
+        var status = cluster.command(cluster.nodes().get(0), "cluster", "status", "--json");
+        return ClusterStatus.parse(status.out().getBytes(UTF_8)).levels().inForce();
     }
 
     @AfterAll
@@ -70,6 +84,25 @@ final class LeaseFailoverIT {
     /** All of it over the same death, because most of the time of this test is waiting for what was promised. */
     @Test
     void whatWasPromisedForATimeIsNeitherShortenedNorDoubledByAFailover() throws Exception {
+        var credential = cluster.access().credential();
+        try (var stomp = new StompScenario(credential);
+                var mqtt3 = new MqttScenario(credential, MqttTestClient.Version.MQTT3);
+                var mqtt5 = new MqttScenario(credential, MqttTestClient.Version.MQTT5);
+                var openWire = new OpenWireScenario(cluster.access())) {
+            var scenarios = List.of(mqtt3, mqtt5, openWire, stomp);
+            for (var scenario : scenarios) {
+                scenario.prepare(cluster.awaitLeader(TestCluster.PATIENCE));
+            }
+
+            assertPromisesOutliveTheLeader();
+
+            for (var scenario : scenarios) {
+                scenario.verify(cluster.awaitLeader(TestCluster.PATIENCE));
+            }
+        }
+    }
+
+    private static void assertPromisesOutliveTheLeader() throws Exception {
         var promises = List.of(new Attributes(), new LongPoll(), new Delay(), new Lease());
 
         var outage = killLeader();

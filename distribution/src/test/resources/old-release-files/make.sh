@@ -45,6 +45,7 @@ configure() {
     <security-settings>\
       <security-setting match="#">\
         <permission type="consume" roles="reader"/>\
+        <permission type="send" roles="writer"/>\
       </security-setting>\
     </security-settings>' "$1/etc/broker.xml"
 }
@@ -78,10 +79,11 @@ fill_level_3() {
     "$1/bin/quorummq" credential set AKIDadded --secret-key=secondKeyOfTheAdded
     "$1/bin/quorummq" tenant create acme maxQueues=1
     "$1/bin/quorummq" credential add AKIDacme --secret-key=keyOfAcme --tenant acme --role quorummq-admin
+    "$1/bin/quorummq" credential add AKIDwriter --secret-key=keyOfTheWriter --role writer
     : >filled
     # ActiveMQ Classic's client would put the host name into message ids.
-    java -Dactivemq.idgenerator.hostname=localhost -cp "$installation/lib/*:$mqtt_client" "$release/FillLevel3.java" \
-        "$offset" $# "$directory/facts.properties" >filled &
+    java -Dactivemq.idgenerator.hostname=localhost -cp "classes:$installation/lib/*:$mqtt_client" \
+        "$release/FillLevel3.java" "$offset" $# "$directory/facts.properties" >filled &
     filler=$!
     until grep -q '^filled' filled; do
         kill -0 $filler
@@ -107,11 +109,13 @@ store() {
 }
 
 cd "$scratch"
+programs=$here/../../java/io/quorummq/upgrade
+javac -d classes -cp "$installation/lib/*" "$programs/PublicInterface.java" "$programs/Session.java"
+[ "$level" = 1 ] || javac -d classes -cp "$installation/lib/*" "$programs/Mqtt5Connection.java"
+
 "$installation/bin/quorummq" create one-node/n1 --port-offset "$offset"
 store one-node one-node/n1
 
-programs=$here/../../java/io/quorummq/upgrade
-javac -d classes -cp "$installation/lib/*" "$programs/PublicInterface.java" "$programs/Session.java"
 "$installation/bin/quorummq" create empty --port-offset "$offset"
 configure empty
 start empty

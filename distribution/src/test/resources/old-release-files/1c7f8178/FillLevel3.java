@@ -6,6 +6,7 @@ import io.quorummq.cmqclient.CmqClient;
 import io.quorummq.cmqclient.CmqClientSettings;
 import io.quorummq.cmqclient.CmqReply;
 import io.quorummq.core.credential.Credential;
+import io.quorummq.upgrade.Mqtt5Connection;
 import java.net.HttpURLConnection;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -15,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashMap;
+import java.util.Map;
 import java.util.Properties;
 import java.util.Random;
 import java.util.Scanner;
@@ -35,16 +37,22 @@ final class FillLevel3 {
 
     private final Properties facts = new Properties();
     private final CmqClient cmq;
+    private final CmqClient writer;
     private final int leaderPort;
 
     private FillLevel3(int portOffset, int nodes) throws Exception {
-        cmq = new CmqClient(
+        cmq = cmq(portOffset, new Credential(USER, KEY));
+        writer = cmq(portOffset, new Credential("AKIDwriter", "keyOfTheWriter"));
+        leaderPort = 61616 + portOffset + leader(9090 + portOffset, nodes);
+    }
+
+    private static CmqClient cmq(int portOffset, Credential credential) {
+        return new CmqClient(
                 URI.create("http://127.0.0.1:" + (8080 + portOffset)),
-                new Credential(USER, KEY),
+                credential,
                 CmqClientSettings.DEFAULT,
                 InstantSource.system(),
                 new Random());
-        leaderPort = 61616 + portOffset + leader(9090 + portOffset, nodes);
     }
 
     private static int leader(int adminPort, int nodes) throws Exception {
@@ -78,8 +86,10 @@ final class FillLevel3 {
         fill.rewind();
         fill.tenant();
         fill.halfMessages();
+        fill.halfMessagesOfAWriter();
         fill.lastValues();
         fill.mqtt();
+        fill.mqtt5();
         fill.stomp();
         fill.openWire();
         fill.push();
@@ -142,6 +152,16 @@ final class FillLevel3 {
         }
     }
 
+    /** Two are undecided, and their sender has no permission but to send. */
+    private void halfMessagesOfAWriter() {
+        call("CreateQueue queueName=half-of-writer transaction=1 firstQueryInterval=1");
+        for (var body : new String[] {"to-commit", "to-roll-back"}) {
+            var sent = writer.call(
+                    "SendMessage", Map.of("queueName", "half-of-writer", "transaction", "1", "msgBody", body));
+            facts.setProperty("half-of-writer." + body, sent.join().text("msgId"));
+        }
+    }
+
     private void lastValues() {
         call("DeclareQueue queueName=last-values lastValueKey=item");
         try (var factory = new ActiveMQConnectionFactory("tcp://127.0.0.1:" + leaderPort);
@@ -176,28 +196,54 @@ final class FillLevel3 {
         return client;
     }
 
+    /** A session that expires after 7 days, with a subscription id and a waiting message. */
+    private void mqtt5() throws Exception {
+        try (var meter = new Mqtt5Connection(leaderPort, USER, KEY, "meter", 7 * 24 * 3600)) {
+            meter.subscribe("tariffs/#", 7);
+        }
+        try (var publisher = new Mqtt5Connection(leaderPort, USER, KEY, "publisher", 0)) {
+            publisher.publish("tariffs/day", "old");
+        }
+    }
+
+    /** A message in a queue, and a durable subscription with a waiting message. */
     private void stomp() throws Exception {
         call("CreateQueue queueName=other-protocols");
         try (var socket = new Socket("127.0.0.1", leaderPort)) {
             socket.setSoTimeout((int) WAIT.toMillis());
             var in = new Scanner(socket.getInputStream(), UTF_8).useDelimiter("\0");
             var out = socket.getOutputStream();
-            out.write("CONNECT\naccept-version:1.2\nhost:x\nlogin:%s\npasscode:%s\n\n\0"
+            out.write("CONNECT\naccept-version:1.2\nhost:x\nclient-id:stomp-client\nlogin:%s\npasscode:%s\n\n\0"
                     .formatted(USER, KEY)
                     .getBytes(UTF_8));
             in.next();
-            out.write("SEND\ndestination:other-protocols\npersistent:true\nreceipt:1\n\nover STOMP\0".getBytes(UTF_8));
-            if (!in.next().contains("RECEIPT")) {
-                throw new IllegalStateException("the STOMP message was rejected");
+            for (var frame : new String[] {
+                "SEND\ndestination:other-protocols\npersistent:true\nreceipt:1\n\nover STOMP",
+                "SUBSCRIBE\nid:1\ndestination:news-stomp\nsubscription-type:MULTICAST\n"
+                        + "durable-subscription-name:news\nreceipt:2\n\n",
+                "UNSUBSCRIBE\nid:1\nreceipt:3\n\n",
+                // This release creates the subscription as an anycast queue, which gets only what is addressed to it.
+                "SEND\ndestination:news-stomp\\c\\cstomp-client.news\npersistent:true\nreceipt:4\n\nold"
+            }) {
+                out.write((frame + "\0").getBytes(UTF_8));
+                var response = in.next();
+                if (!response.strip().startsWith("RECEIPT")) {
+                    throw new IllegalStateException("a STOMP frame was rejected: " + response);
+                }
             }
         }
     }
 
+    /** A message in a queue, and a durable subscription with a selector and a waiting message. */
     private void openWire() throws Exception {
         var connection = new org.apache.activemq.ActiveMQConnectionFactory("tcp://127.0.0.1:" + leaderPort)
                 .createConnection(USER, KEY);
+        connection.setClientID("openwire-client");
         var session = connection.createSession(false, javax.jms.Session.AUTO_ACKNOWLEDGE);
         session.createProducer(session.createQueue("other-protocols")).send(session.createTextMessage("over OpenWire"));
+        var topic = session.createTopic("news-openwire");
+        session.createDurableSubscriber(topic, "news", "JMSPriority > 1", false).close();
+        session.createProducer(topic).send(session.createTextMessage("old"));
         connection.close();
     }
 

@@ -15,8 +15,13 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -42,6 +47,7 @@ final class Session {
 
     private static final Pattern HANDLE = Pattern.compile("\"receiptHandle\":\"(\\w+)\"");
     private static final Pattern CODE = Pattern.compile("\"code\":(\\d+),\"message\":\"(\\(\\d+\\))?");
+    private static final Pattern API3_ERROR = Pattern.compile("\"Code\":\"([\\w.]+)\"");
 
     private static final Set<String> OF_A_HOME = Set.of(
             "queue",
@@ -103,6 +109,7 @@ final class Session {
         var words = List.of(request.replace("RECEIPT_HANDLE", receiptHandle).split(" "));
         return switch (words.get(0)) {
             case "quorummq" -> command(words.subList(1, words.size()));
+            case "TC3" -> api3(words.get(1), words.get(2), words.get(3));
             default -> words.get(1).matches("/(health|metrics).*") ? admin(words.get(1)) : cmq(words);
         };
     }
@@ -154,6 +161,43 @@ final class Session {
         receiptHandle = handle.find() ? handle.group(1) : receiptHandle;
         var code = CODE.matcher(answer);
         return (code.find() ? code.group(1) + (code.group(2) == null ? "" : code.group(2)) : answer) + members(answer);
+    }
+
+    /** A call of API 3.0, whose outcome is its error code or OK. NOW in the body stands for the current second. */
+    private String api3(String version, String action, String json)
+            throws IOException, InterruptedException, GeneralSecurityException {
+        var host = "127.0.0.1:" + cmqPort;
+        var now = Instant.ofEpochMilli(System.currentTimeMillis());
+        var time = Long.toString(now.getEpochSecond());
+        var body = json.replace("NOW", time);
+        var scope = LocalDate.ofInstant(now, ZoneOffset.UTC) + "/tdmq/tc3_request";
+        var canonical =
+                "POST\n/\n\ncontent-type:application/json\nhost:" + host + "\n\ncontent-type;host\n" + sha256(body);
+        var steps = new ArrayList<>(List.of(scope.split("/", -1)));
+        steps.add(String.join("\n", "TC3-HMAC-SHA256", time, scope, sha256(canonical)));
+        var signature = ("TC3" + secretKey).getBytes(UTF_8);
+        for (var step : steps) {
+            var mac = Mac.getInstance("HmacSHA256");
+            mac.init(new SecretKeySpec(signature, "HmacSHA256"));
+            signature = mac.doFinal(step.getBytes(UTF_8));
+        }
+        var request = HttpRequest.newBuilder(URI.create("http://" + host + "/"))
+                .header("Content-Type", "application/json")
+                .header("X-TC-Action", action)
+                .header("X-TC-Version", version)
+                .header("X-TC-Timestamp", time)
+                .header(
+                        "Authorization",
+                        "TC3-HMAC-SHA256 Credential=%s/%s, SignedHeaders=content-type;host, Signature=%s"
+                                .formatted(secretId, scope, HexFormat.of().formatHex(signature)))
+                .POST(BodyPublishers.ofString(body));
+        var answer = http.send(request.build(), BodyHandlers.ofString()).body();
+        var error = API3_ERROR.matcher(answer);
+        return (error.find() ? error.group(1) : "OK") + members(answer);
+    }
+
+    private static String sha256(String text) throws GeneralSecurityException {
+        return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(text.getBytes(UTF_8)));
     }
 
     private static String text(Map<String, String> parameters, UnaryOperator<String> encoding) {

@@ -1,19 +1,29 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.upgrade;
 
+import static jakarta.jms.Session.AUTO_ACKNOWLEDGE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.quorummq.cmqclient.CmqReply;
 import io.quorummq.cmqclient.QueueEntry;
 import io.quorummq.core.credential.Credential;
+import io.quorummq.openwire.ClassicClient;
 import io.quorummq.upgrade.StoredPushEndpoint.Post;
+import jakarta.jms.DeliveryMode;
 import jakarta.jms.JMSException;
+import jakarta.jms.TextMessage;
+import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -21,6 +31,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
+import org.apache.activemq.transport.stomp.StompConnection;
 import org.eclipse.paho.client.mqttv3.IMqttDeliveryToken;
 import org.eclipse.paho.client.mqttv3.MqttCallback;
 import org.eclipse.paho.client.mqttv3.MqttClient;
@@ -36,11 +47,22 @@ import org.junit.jupiter.params.provider.MethodSource;
 @ParameterizedClass
 @MethodSource("clusters")
 final class StoredLevel3HomesTest extends StoredHomesContract {
+    private static final String USER = StoredCluster.LOGIN.secretId();
+    private static final String KEY = StoredCluster.LOGIN.secretKey();
+
     @TempDir
     private static Path directory = Path.of("");
 
     StoredLevel3HomesTest(StoredCluster cluster) {
-        super(cluster, List.of("fruit", "half", "kept", "north", "other-protocols", "traced"));
+        super(cluster, furtherQueues(cluster));
+    }
+
+    private static List<String> furtherQueues(StoredCluster cluster) {
+        var queues = new ArrayList<>(List.of("fruit", "half", "kept", "north", "other-protocols", "traced"));
+        if (cluster.nodes().size() == 1) {
+            queues.add("half-of-writer");
+        }
+        return queues;
     }
 
     static Stream<StoredCluster> clusters() {
@@ -143,6 +165,31 @@ final class StoredLevel3HomesTest extends StoredHomesContract {
     }
 
     @Test
+    void aSenderWithoutFurtherPermissionsIsAskedAboutItsHalfMessagesAndDecidesThem() {
+        assumeSingleNode();
+        var queue = "half-of-writer";
+        var toCommit = cluster.fact(queue + ".to-commit");
+        var toRollBack = cluster.fact(queue + ".to-roll-back");
+        try (var writer = cluster.cmq(new Credential("AKIDwriter", "keyOfTheWriter"))) {
+            var asked = new HashSet<Object>();
+            while (asked.size() < 2) {
+                writer.call("ReceiveTransactionQuery", Map.of("queueName", queue, "pollingWaitSeconds", "10"))
+                        .join()
+                        .objects("queryList")
+                        .forEach(query -> asked.add(query.get("msgId")));
+            }
+            assertThat(asked).containsExactlyInAnyOrder(toCommit, toRollBack);
+
+            Map.of(toCommit, "commit", toRollBack, "rollback")
+                    .forEach((id, state) -> writer.call(
+                                    "ConfirmTransaction", Map.of("queueName", queue, "msgId", id, "state", state))
+                            .join());
+        }
+
+        assertThat(bodies(queue, 1)).containsExactly("to-commit");
+    }
+
+    @Test
     void aLastValueQueueHasOnlyTheLatestMessage() throws JMSException {
         assertThat(texts(received(cluster.core(), "last-values", 1))).containsExactly("latest");
     }
@@ -156,8 +203,8 @@ final class StoredLevel3HomesTest extends StoredHomesContract {
     void anMqttSessionAndARetainedMessageAreThere() throws MqttException {
         var options = new MqttConnectOptions();
         options.setServerURIs(cluster.acceptorUrls().toArray(String[]::new));
-        options.setUserName(StoredCluster.LOGIN.secretId());
-        options.setPassword(StoredCluster.LOGIN.secretKey().toCharArray());
+        options.setUserName(USER);
+        options.setPassword(KEY.toCharArray());
         options.setCleanSession(false);
         var inbox = new MqttInbox(new CopyOnWriteArrayList<>());
         try (var sensor = new MqttClient(cluster.acceptorUrls().get(0), "sensor", null)) {
@@ -174,6 +221,73 @@ final class StoredLevel3HomesTest extends StoredHomesContract {
             assertThat(isSessionPresent).isTrue();
             assertThat(inbox.bodies()).containsExactlyInAnyOrder("at least once", "exactly once", "open", "new");
         }
+    }
+
+    @Test
+    void anMqtt5SessionKeepsItsSubscriptionAndMessage() throws IOException {
+        assumeSingleNode();
+        var port = port();
+        try (var publisher = new Mqtt5Connection(port, USER, KEY, "publisher", 0)) {
+            publisher.publish("tariffs/night", "new");
+        }
+
+        try (var meter = new Mqtt5Connection(port, USER, KEY, "meter", 3600)) {
+            assertThat(meter.isSessionPresent()).isTrue();
+            assertThat(meter.receive()).isEqualTo("tariffs/day 7 text/plain old");
+            assertThat(meter.receive()).isEqualTo("tariffs/night 7 text/plain new");
+        }
+    }
+
+    @Test
+    void aDurableStompSubscriptionIsResumed() throws Exception {
+        assumeSingleNode();
+        var stomp = new StompConnection();
+        stomp.open("127.0.0.1", port());
+        try {
+            stomp.connect(USER, KEY, "stomp-client");
+            stomp.subscribe(
+                    "news-stomp",
+                    "auto",
+                    new HashMap<>(
+                            Map.of("id", "1", "subscription-type", "MULTICAST", "durable-subscription-name", "news")));
+            assertThat(stomp.receive(WAIT.toMillis()).getBody()).isEqualTo("old");
+
+            stomp.send("news-stomp", "new", null, new HashMap<>(Map.of("destination-type", "MULTICAST")));
+
+            assertThat(stomp.receive(WAIT.toMillis()).getBody()).isEqualTo("new");
+        } finally {
+            stomp.close();
+        }
+    }
+
+    @Test
+    void aDurableOpenWireSubscriptionKeepsItsSelectorAndMessage() throws JMSException {
+        assumeSingleNode();
+        try (var connection = ClassicClient.at("tcp://127.0.0.1:" + port()).createConnection(USER, KEY)) {
+            connection.setClientID("openwire-client");
+            connection.start();
+            var session = connection.createSession(false, AUTO_ACKNOWLEDGE);
+            var topic = session.createTopic("news-openwire");
+            var producer = session.createProducer(topic);
+            producer.send(session.createTextMessage("not selected"), DeliveryMode.PERSISTENT, 0, 0);
+            producer.send(session.createTextMessage("new"));
+
+            var subscriber = session.createDurableSubscriber(topic, "news", "JMSPriority > 1", false);
+
+            for (var text : List.of("old", "new")) {
+                assertThat(((TextMessage) subscriber.receive(WAIT.toMillis())).getText())
+                        .isEqualTo(text);
+            }
+            assertThat(subscriber.receiveNoWait()).isNull();
+        }
+    }
+
+    private void assumeSingleNode() {
+        assumeTrue(cluster.nodes().size() == 1, "recorded on the single node only");
+    }
+
+    private int port() {
+        return URI.create(cluster.acceptorUrls().get(0)).getPort();
     }
 
     /** The name of an action, followed by its parameters as {@code name=value}. */

@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorummq.core.artemis.Clients.Protocol;
+import io.quorummq.core.message.NewMessage;
 import jakarta.jms.JMSException;
 import jakarta.jms.Session;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -93,6 +96,31 @@ final class DelayOrderTest {
             engine.restart();
 
             assertThat(engine.take(ORDERS, 5)).containsExactly("0", "1", "first", "second", "2");
+        }
+    }
+
+    /** The fine bucket is too large to be read in one step of the scheduler. */
+    @Test
+    void overdueMessagesOfACoarseBucketDoNotOvertakeThoseOfAFineOne() {
+        var batch = Collections.nCopies(250, new NewMessage("early", LATER));
+        var batches = 16;
+        try (var engine = engine()) {
+            engine.sendTo(ORDERS, "late", Duration.ofHours(5));
+            for (var i = 0; i < batches; i++) {
+                TestEngine.now(engine.broker().send(engine.orders(), batch));
+            }
+            engine.restart(() -> clock.advance(Duration.ofHours(13)));
+
+            var early = batches * batch.size();
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> engine.counts(ORDERS).active() == early + 1);
+            var bodies = new ArrayList<String>();
+            while (bodies.size() <= early) {
+                var deliveries = engine.receiveFrom(ORDERS, batch.size(), PATIENCE);
+                assertThat(deliveries).isNotEmpty();
+                deliveries.forEach(delivery -> bodies.add(delivery.body()));
+            }
+            assertThat(bodies.indexOf("late")).isEqualTo(early);
         }
     }
 

@@ -71,6 +71,11 @@ final class BucketCounts {
         return uncounted.stream().anyMatch(queue -> queue.bucket().equals(bucket));
     }
 
+    boolean isNextCoarse() {
+        var next = uncounted.peek();
+        return next != null && !next.bucket().isFine();
+    }
+
     boolean hasUncounted() {
         return !uncounted.isEmpty();
     }

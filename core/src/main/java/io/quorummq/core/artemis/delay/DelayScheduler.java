@@ -279,6 +279,11 @@ final class DelayScheduler implements AutoCloseable {
         if (!open.hasRoomToCount()) {
             return counts.hasUncounted();
         }
+        if (counts.isNextCoarse() && open.isMoreDue(clock.millis())) {
+            // Counting a coarse bucket delivers its overdue messages, which must not overtake those of the fine
+            // buckets.
+            return true;
+        }
         var next = counts.next();
         if (next.isEmpty()) {
             return false;

@@ -75,7 +75,7 @@ final class MainTest {
     @Test
     void withoutACommandTheUsageIsWrong() {
         assertThat(line.execute()).isEqualTo(2);
-        assertThat(err.toString()).contains("quorummq: a command is missing").contains("--help");
+        assertThat(err.toString()).contains("quorummq: missing command").contains("--help");
     }
 
     @ParameterizedTest
@@ -83,9 +83,9 @@ final class MainTest {
         qeue list             | 'quorummq' has no command qeue (did you mean queue?); allowed: run, create
         queue lst             | 'quorummq queue' has no command lst (did you mean list?); allowed:
         queue list --jsn      | 'quorummq queue list' has no option --jsn (did you mean --json?)
-        send q hello world    | 'quorummq send' does not know what to do with 'world'; a value with blanks needs quotes
+        send q hello world    | 'quorummq send' got the unexpected argument 'world'; a value that contains spaces must be quoted
         help queue sett       | 'quorummq queue' has no command sett (did you mean set?); allowed:
-        queue set q maxMsgSize | maxMsgSize has no value; allowed: maxMsgSize=VALUE
+        queue set q maxMsgSize | maxMsgSize has no value; expected: maxMsgSize=VALUE
         """)
     void aWordThatIsNoneIsToldWithWhatWasMeant(String words, String told) {
         assertThat(line.execute(words.split(" "))).isEqualTo(2);

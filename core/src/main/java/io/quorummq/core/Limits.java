@@ -31,8 +31,9 @@ public record Limits(
     /** Refuses bounds that contradict each other. */
     public Limits {
         if (queues < 1 || batchMessages < 1 || deadLetterSources < 1 || batchBytes < 1) {
-            throw new IllegalArgumentException("every limit is at least 1: queues " + queues + ", batchMessages "
-                    + batchMessages + ", batchBytes " + batchBytes + ", deadLetterSources " + deadLetterSources);
+            throw new IllegalArgumentException(
+                    "every limit must be at least 1, but got queues " + queues + ", batchMessages " + batchMessages
+                            + ", batchBytes " + batchBytes + ", deadLetterSources " + deadLetterSources);
         }
         if (messageBytes < MESSAGE_BYTES_MIN) {
             throw new IllegalArgumentException("messageBytes " + messageBytes + " is less than " + MESSAGE_BYTES_MIN);

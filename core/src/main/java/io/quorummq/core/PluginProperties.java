@@ -42,7 +42,7 @@ public final class PluginProperties {
         if (value.isEmpty()) {
             return usual;
         }
-        var allowed = max == Long.MAX_VALUE ? "a whole number from " + min : min + " to " + max;
+        var allowed = max == Long.MAX_VALUE ? "an integer of at least " + min : min + " to " + max;
         try {
             var number = Long.parseLong(value.get());
             if (number >= min && number <= max) {

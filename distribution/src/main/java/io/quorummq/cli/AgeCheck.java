@@ -34,7 +34,7 @@ final class AgeCheck {
         if (cost.isEmpty()) {
             return;
         }
-        var agreed = consent.to(cost.get() + "; go on?");
+        var agreed = consent.to(cost.get() + "; continue?");
         if (agreed.isEmpty()) {
             err.println(cost.get());
         } else if (!agreed.get()) {
@@ -65,7 +65,7 @@ final class AgeCheck {
                 String.valueOf(after.members().get("deadLetterPolicy")).contains("maxTimeToLive");
         return Optional.of(
                 becomeDeadLetters
-                        ? "this moves " + messages + " to its dead-letter queue at once"
-                        : "this deletes " + messages + " at once");
+                        ? "this change immediately moves " + messages + " to its dead-letter queue"
+                        : "this change immediately deletes " + messages);
     }
 }

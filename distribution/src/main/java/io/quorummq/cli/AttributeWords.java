@@ -26,7 +26,7 @@ record AttributeWords(String of, List<String> names, List<String> lists) {
             var name = equals < 0 ? word : word.substring(0, equals);
             var known = known(command, name);
             if (equals < 0) {
-                throw new ParameterException(command, known + " has no value; allowed: " + known + "=VALUE");
+                throw new ParameterException(command, known + " has no value; expected: " + known + "=VALUE");
             }
             var key = lists.contains(known) ? known + "." + (count(values, known) + 1) : known;
             if (values.put(key, word.substring(equals + 1)) != null) {

@@ -17,9 +17,9 @@ import picocli.CommandLine.Spec;
         name = "backup",
         mixinStandardHelpOptions = true,
         versionProvider = Version.class,
-        description =
-                "Write a backup of the running cluster, from this instance's node, into a directory on its machine."
-                        + " It holds all that was acknowledged before; load may go on.")
+        description = "Write a backup of the running cluster to a directory on the machine of this"
+                + " instance's node. The backup contains everything acknowledged before it started;"
+                + " clients can keep working.")
 public final class BackupCommand implements Runnable {
     private static final Duration BACKUP_MAX = Duration.ofHours(12);
 
@@ -28,7 +28,7 @@ public final class BackupCommand implements Runnable {
     @Mixin
     private HomeOption home = new HomeOption();
 
-    @Parameters(paramLabel = "DIR", description = "where the backup goes; empty, or not there yet")
+    @Parameters(paramLabel = "DIR", description = "Directory for the backup; must be empty or not exist yet")
     private Path directory = Path.of("");
 
     @Spec

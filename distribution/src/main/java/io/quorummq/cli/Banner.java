@@ -52,7 +52,8 @@ final class Banner {
         out.println("  console    "
                 + node.consoleUrl()
                         .map(url -> ClientAddress.of(url) + url.getPath())
-                        .orElse("closed: off loopback it needs 'https-port' of AdminPlugin in broker.xml"));
+                        .orElse("disabled: outside loopback it requires 'https-port' of AdminPlugin in"
+                                + " broker.xml"));
         var credentials = node.credentials();
         credentials.stream()
                 .filter(Credential::canSign)
@@ -60,7 +61,7 @@ final class Banner {
                 .or(() -> credentials.stream().findFirst())
                 .ifPresentOrElse(
                         credential -> printCredential(out, credential, made),
-                        () -> out.println("  no credential: add one by 'quorummq credential add --home "
+                        () -> out.println("  no credential: add one with 'quorummq credential add --home "
                                 + ShellWord.of(home.directory()) + "'"));
     }
 
@@ -81,10 +82,10 @@ final class Banner {
         out.println("  secretId   " + credential.secretId());
         out.println("  secretKey  " + (credential.equals(made) ? credential.secretKey() : "in " + home.credentials()));
         if (credential.canSign()) {
-            out.println("Try (good for two hours):");
+            out.println("Try this request (valid for two hours):");
             out.println("  curl '" + signedListQueue(node.cmqEndpoints().get(0), credential) + "'");
         } else {
-            out.println("This credential cannot sign HTTP requests: only ids that begin with AKID can.");
+            out.println("This credential cannot sign HTTP requests: the ID must begin with AKID.");
         }
     }
 

@@ -21,26 +21,26 @@ final class BrowseOptions {
     @Mixin
     private SelectionOptions selection = new SelectionOptions();
 
-    @Option(names = "--delayed", description = "those that wait for their time, instead of the visible ones")
+    @Option(names = "--delayed", description = "Show delayed messages instead of visible ones")
     private boolean isDelayed;
 
-    @Option(names = "--offset", paramLabel = "N", description = "pass over the first N, up to 10000")
+    @Option(names = "--offset", paramLabel = "N", description = "Skip the first N messages, up to 10000")
     private int offset;
 
     @Option(
             names = "--limit",
             paramLabel = "N",
             converter = Positive.class,
-            description = "how many at most (default: 20)")
+            description = "Maximum number of messages to show (default: 20)")
     private int limit = 20;
 
     @Option(
             names = "--body-length",
             paramLabel = "N",
-            description = "characters of each body, up to 65536 (default: 4096)")
+            description = "Characters to show of each body, up to 65536 (default: 4096)")
     private int bodyLength = 4096;
 
-    @Option(names = "--json", description = "as a JSON array")
+    @Option(names = "--json", description = "Print a JSON array")
     private boolean isJson;
 
     void print(CmqClient client, String queue, CommandLine command) throws IOException {
@@ -56,10 +56,11 @@ final class BrowseOptions {
             command.getErr()
                     .println(
                             messages.size() == limit && next <= OFFSET_MAX
-                                    ? "there may be more: --offset " + next
-                                    : "there may be more: the node does not search further into the queue");
+                                    ? "there may be more messages: use --offset " + next
+                                    : "there may be more messages, but the node does not search further"
+                                            + " into the queue");
         } else if (messages.isEmpty() && !isJson) {
-            command.getErr().println(isDelayed ? "no such delayed message" : "no such visible message");
+            command.getErr().println(isDelayed ? "no matching delayed messages" : "no matching visible messages");
         }
     }
 

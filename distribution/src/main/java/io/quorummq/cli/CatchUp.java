@@ -58,13 +58,13 @@ final class CatchUp {
             status = client.call(ClusterRequest.of(ClusterRequest.STATUS), ANSWER_MAX, ClusterStatus::parse);
         } catch (ClusterException e) {
             // the leader may be changing just now
-            return "no status: " + e.getMessage();
+            return "status unavailable: " + e.getMessage();
         }
         var replicas = status.replicas(admitted.node())
                 .filter(replica -> replica.uuid().equals(admitted.member().toString()))
                 .toList();
         if (replicas.size() < status.shards().size() || replicas.isEmpty()) {
-            return "waits to be started";
+            return "waiting for the node to be started";
         }
         return replicas.stream()
                 .filter(replica -> !replica.isUpToDate())

@@ -33,7 +33,8 @@ final class CertificateRenewal {
             try {
                 out.println(label + ": valid until " + renew(client, label).until());
             } catch (ClusterException e) {
-                err.println("quorummq: " + label + " keeps its certificate: " + e.getMessage());
+                err.println("quorummq: failed to renew the certificate of " + label + ", which keeps its current one: "
+                        + e.getMessage());
                 isDone = false;
             }
         }
@@ -58,10 +59,10 @@ final class CertificateRenewal {
             try {
                 Files.createDirectories(own);
             } catch (IOException e) {
-                throw new ConfigurationException("cannot make " + own + ": " + e, e);
+                throw new ConfigurationException("cannot create " + own + ": " + e, e);
             }
             authority.issue(label, address.host(), own);
-            out.println("copy the files of " + own + " into etc/tls/ of " + label);
+            out.println("copy the files in " + own + " to etc/tls/ on " + label);
         });
     }
 }

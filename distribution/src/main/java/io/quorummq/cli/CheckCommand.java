@@ -23,22 +23,27 @@ import picocli.CommandLine.Spec;
 /** Reads the configuration of a home, or of an instance of Artemis that is to become one. */
 @Command(
         name = "check",
-        description = "Read the configuration as 'run' does, and name every fault with its line, without starting.",
+        description = "Validate the configuration as 'run' does and report every error with its line number, without"
+                + " starting the node.",
         mixinStandardHelpOptions = true,
         versionProvider = Version.class,
         footerHeading = "%n",
-        footer = "An instance directory of Apache Artemis can be checked too. Nothing is written.")
+        footer = "An Apache Artemis instance directory can also be checked. No files are modified.")
 public final class CheckCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "HOME",
             arity = "0..1",
-            description = "the home; else $QUORUMMQ_HOME, else ./quorummq-data")
+            description = "Instance directory (default: $QUORUMMQ_HOME, otherwise ./quorummq-data)")
     private @Nullable Path directory;
 
     @Mixin
     private PortOptions portOptions = new PortOptions();
 
-    @Option(names = "-D", paramLabel = "KEY=VALUE", mapFallbackValue = "true", description = "as for 'run'")
+    @Option(
+            names = "-D",
+            paramLabel = "KEY=VALUE",
+            mapFallbackValue = "true",
+            description = "Set a property of broker.xml, as with 'run'")
     private Map<String, String> properties = new LinkedHashMap<>();
 
     @Spec
@@ -56,11 +61,11 @@ public final class CheckCommand implements Callable<Integer> {
         var count = findings.stream().filter(Finding::isMistake).count();
         out.println(
                 count == 0
-                        ? "No faults: " + home.directory()
+                        ? "No errors: " + home.directory()
                                 + (check.isHome()
                                         ? " can be started"
-                                        : " can be taken over by 'quorummq create --from'")
-                        : count + (count == 1 ? " fault" : " faults") + " in " + home.directory());
+                                        : " can be migrated with 'quorummq create --from'")
+                        : count + (count == 1 ? " error" : " errors") + " in " + home.directory());
         return count == 0 ? 0 : Errors.USAGE;
     }
 

@@ -58,7 +58,7 @@ final class ClassArchive {
             var process = maker.start();
             Runtime.getRuntime().addShutdownHook(new Thread(process::destroy, "end-class-archive"));
         } catch (IOException | IllegalStateException e) {
-            LOG.debug("No class-data archive is made", e);
+            LOG.debug("Failed to start building the class-data archive", e);
         }
     }
 }

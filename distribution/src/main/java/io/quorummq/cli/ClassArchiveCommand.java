@@ -13,12 +13,12 @@ import picocli.CommandLine.Option;
         name = "class-archive",
         mixinStandardHelpOptions = true,
         versionProvider = Version.class,
-        description = "Make the class-data archive, with which a start costs half, and print where it is.")
+        description = "Build the class-data archive, which halves startup time, and print its path.")
 public final class ClassArchiveCommand implements Callable<Integer> {
     @Mixin
     private HomeOption home = new HomeOption();
 
-    @Option(names = "--client", description = "only the smaller one, for commands that call a node")
+    @Option(names = "--client", description = "Build only the smaller archive for commands that call a node")
     private boolean isClientAlone;
 
     @Override

@@ -58,7 +58,7 @@ final class CleanStop {
         try {
             started.get(START_SECONDS_MAX, TimeUnit.SECONDS).close();
         } catch (TimeoutException | ExecutionException notStarted) {
-            out.println("stopping while starting");
+            out.println("stopping before startup has completed");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -42,7 +42,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "cluster",
         addMethodSubcommands = false,
-        description = "Show, check and change the nodes of a running cluster, from any of its instances.",
+        description = "Inspect, verify and change the nodes of a running cluster from any of its instances.",
         mixinStandardHelpOptions = true,
         versionProvider = Version.class)
 public final class ClusterCommand implements Runnable {
@@ -80,16 +80,15 @@ public final class ClusterCommand implements Runnable {
     public void run() {
         throw new ParameterException(
                 spec.commandLine(),
-                "a command is missing: status, add, remove, replace, transfer, verify or renew-certificates");
+                "missing subcommand: status, add, remove, replace, transfer, verify or" + " renew-certificates");
     }
 
     @Command(
             name = "status",
             mixinStandardHelpOptions = true,
-            description =
-                    "Print who leads, and of every replica how far it is and what is wrong with it; exit code 1 if"
-                            + " nobody leads.")
-    int status(@Mixin HomeOption home, @Option(names = "--json", description = "print as JSON") boolean isJson) {
+            description = "Show the leader and the replication progress and state of every replica. Exits"
+                    + " with code 1 if there is no leader.")
+    int status(@Mixin HomeOption home, @Option(names = "--json", description = "Print JSON") boolean isJson) {
         try (var session = connector.open(home.home())) {
             var status = ask(session, ClusterRequest.of(ClusterRequest.STATUS), ANSWER_MAX, ClusterStatus::parse);
             if (isJson) {
@@ -104,18 +103,19 @@ public final class ClusterCommand implements Runnable {
     @Command(
             name = "add",
             mixinStandardHelpOptions = true,
-            description = "Admit a new node, and make its instance directory when --directory is given. It joins when"
-                    + " it is started.")
+            description = "Add a node to the cluster and, with --directory, create its instance directory. The node"
+                    + " joins when it is started.")
     void add(
             @Mixin HomeOption home,
-            @Parameters(paramLabel = "ID=HOST[:PORT]", description = "the node, by its port between nodes") String text,
+            @Parameters(paramLabel = "ID=HOST[:PORT]", description = "ID and peer endpoint of the new node")
+                    String text,
             @Mixin BundleOptions bundle) {
         var node = NodeOption.of("cluster add", text, PORT_USUAL);
         try (var session = connector.open(home.home())) {
             if (session.cluster().nodes().containsKey(node.label())) {
-                throw new ConfigurationException("there is a node " + node.label() + " already, at "
-                        + session.cluster().address(node.label()) + ": 'quorummq cluster replace " + node.label()
-                        + "' puts another in its place");
+                throw new ConfigurationException("node " + node.label() + " already exists at "
+                        + session.cluster().address(node.label()) + ": use 'quorummq cluster replace " + node.label()
+                        + "' to replace it");
             }
             make(home.home(), node, bundle);
             var admitted = admit(home.home(), session, ClusterRequest.ADD, node);
@@ -127,15 +127,15 @@ public final class ClusterCommand implements Runnable {
     @Command(
             name = "replace",
             mixinStandardHelpOptions = true,
-            description = "Put a node without data into the place of one that is dead or wiped, under a new uuid, and"
-                    + " wait until it has caught up.")
+            description = "Replace a failed or wiped node with an empty node under a new UUID, and wait until it has"
+                    + " caught up.")
     int replace(
             @Mixin HomeOption home,
-            @Parameters(paramLabel = "ID", description = "the node") String label,
+            @Parameters(paramLabel = "ID", description = "ID of the node to replace") String label,
             @Option(
                             names = "--node",
                             paramLabel = "HOST[:PORT]",
-                            description = "where the new node is, if not where the old one was")
+                            description = "Peer endpoint of the new node, if it differs from the old one")
                     @Nullable
                     String address,
             @Mixin BundleOptions bundle,
@@ -143,7 +143,7 @@ public final class ClusterCommand implements Runnable {
                             names = "--timeout",
                             paramLabel = "SECONDS",
                             defaultValue = "600",
-                            description = "how long to wait (default: 600)")
+                            description = "Seconds to wait for the node to catch up (default: 600)")
                     long seconds)
             throws InterruptedException {
         try (var session = connector.open(home.home())) {
@@ -165,8 +165,8 @@ public final class ClusterCommand implements Runnable {
             }
             spec.commandLine()
                     .getErr()
-                    .println("quorummq: " + label + " has not caught up in " + seconds
-                            + " s; it goes on: see 'quorummq cluster status'");
+                    .println("quorummq: " + label + " has not caught up within " + seconds
+                            + " s; the replacement continues in the background: see 'quorummq cluster status'");
             return Errors.FAILED;
         }
     }
@@ -174,8 +174,10 @@ public final class ClusterCommand implements Runnable {
     @Command(
             name = "remove",
             mixinStandardHelpOptions = true,
-            description = "Take a node's vote away; its data may be deleted afterwards.")
-    void remove(@Mixin HomeOption home, @Parameters(paramLabel = "ID", description = "the node") String label) {
+            description = "Remove a node from the cluster. Its data can be deleted afterwards.")
+    void remove(
+            @Mixin HomeOption home,
+            @Parameters(paramLabel = "ID", description = "ID of the node to remove") String label) {
         try (var session = connector.open(home.home())) {
             ask(
                     session,
@@ -193,8 +195,9 @@ public final class ClusterCommand implements Runnable {
     @Command(
             name = "transfer",
             mixinStandardHelpOptions = true,
-            description = "Hand the leadership over to a node; clients reconnect to it.")
-    int transfer(@Mixin HomeOption home, @Parameters(paramLabel = "ID", description = "the node") String label) {
+            description = "Transfer leadership to a node. Clients reconnect to the new leader.")
+    int transfer(
+            @Mixin HomeOption home, @Parameters(paramLabel = "ID", description = "ID of the new leader") String label) {
         try (var session = connector.open(home.home())) {
             var request = ClusterRequest.of(ClusterRequest.TRANSFER).with(ClusterRequest.NODE, label);
             var trouble = ask(session, request, CHANGE_MAX, Transferred::parse).trouble();
@@ -210,16 +213,16 @@ public final class ClusterCommand implements Runnable {
     @Command(
             name = "verify",
             mixinStandardHelpOptions = true,
-            description = "Compare all replicas at the same index and have each read its files again; exit code 0 only"
-                    + " if all agree.")
+            description = "Compare all replicas at the same log index and check their files for corruption. Exits"
+                    + " with code 0 only if all replicas agree.")
     int verify(
             @Mixin HomeOption home,
-            @Option(names = "--json", description = "print as JSON") boolean isJson,
+            @Option(names = "--json", description = "Print JSON") boolean isJson,
             @Option(
                             names = "--timeout",
                             paramLabel = "SECONDS",
                             defaultValue = "600",
-                            description = "how long it may take (default: 600)")
+                            description = "Timeout in seconds (default: 600)")
                     long seconds) {
         try (var session = connector.open(home.home())) {
             var report = ask(
@@ -239,14 +242,15 @@ public final class ClusterCommand implements Runnable {
     @Command(
             name = "renew-certificates",
             mixinStandardHelpOptions = true,
-            description = "Give every node a new certificate, valid for two years, without a restart; run it where"
-                    + " etc/tls/ca.key is.")
+            description = "Issue every node a new certificate, valid for two years, without a restart. Run this on"
+                    + " the instance that has etc/tls/ca.key.")
     int renewCertificates(
             @Mixin HomeOption home,
             @Option(
                             names = "--directory",
                             paramLabel = "DIR",
-                            description = "write them here, to be copied to nodes that cannot be reached any more")
+                            description = "Write the certificates to this directory instead, for copying to nodes"
+                                    + " that are no longer reachable")
                     @Nullable
                     Path directory) {
         var authority = CertificateAuthority.read(home.home().tls(), clock, random);
@@ -268,13 +272,14 @@ public final class ClusterCommand implements Runnable {
         @Option(
                 names = "--directory",
                 paramLabel = "DIR",
-                description = "make the node's instance directory here, empty or new, to be copied to its machine")
+                description = "Create the node's instance directory here, for copying to its machine; must be empty"
+                        + " or not exist yet")
         private @Nullable Path directory;
 
         @Option(
                 names = "--port-offset",
                 paramLabel = "N",
-                description = "with --directory: added to every port of this instance's broker.xml")
+                description = "With --directory: offset added to every port in this instance's broker.xml")
         private int portOffset;
     }
 
@@ -300,12 +305,12 @@ public final class ClusterCommand implements Runnable {
 
     private void tellHowToStart(String label, BundleOptions bundle) {
         if (bundle.directory != null) {
-            out().println("Start it, on its machine, with");
+            out().println("Start the node on its machine with");
             var home = Home.at(bundle.directory);
             out().println("  " + ShellWord.of(home.launcher()) + " run"
                     + Ports.movedBy(bundle.portOffset).optionsFor(home));
         } else {
-            out().println("It joins when " + label + " is started without data.");
+            out().println("Node " + label + " joins the cluster when it is started without data.");
         }
         out().flush();
     }

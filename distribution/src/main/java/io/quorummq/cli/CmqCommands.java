@@ -48,15 +48,15 @@ public final class CmqCommands {
             names = "--endpoint",
             scope = ScopeType.INHERIT,
             paramLabel = "URL",
-            description = "CMQ endpoint of the node (default: that of the home's running node, else " + DEFAULT_ENDPOINT
-                    + ")")
+            description = "CMQ endpoint of the node (default: the endpoint of the instance's running node, otherwise "
+                    + DEFAULT_ENDPOINT + ")")
     private @Nullable URI endpoint;
 
     @Option(
             names = "--tenant",
             scope = ScopeType.INHERIT,
             paramLabel = "TENANT",
-            description = "for operators: work on what this tenant has (default: the credential's own)")
+            description = "Tenant to act on; for operators only (default: the credential's own tenant)")
     private @Nullable String tenant;
 
     @Mixin

@@ -13,7 +13,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "connections",
         mixinStandardHelpOptions = true,
-        description = "List who is connected by JMS, AMQP and the like.")
+        description = "List client connections of JMS, AMQP and other messaging protocols.")
 public final class ConnectionsCommand implements Callable<Integer> {
     @Mixin
     private CmqCommands commands;
@@ -24,7 +24,7 @@ public final class ConnectionsCommand implements Callable<Integer> {
     @Parameters(
             arity = "0..1",
             paramLabel = "WORD",
-            description = "only those whose user, protocol, address or client id contains it")
+            description = "Show only connections whose user, protocol, remote address or client ID contains this text")
     private @Nullable String word;
 
     @Spec

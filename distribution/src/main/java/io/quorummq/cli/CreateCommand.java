@@ -29,42 +29,44 @@ import picocli.CommandLine.Spec;
 /** Makes an instance directory that is configured, started and backed up on its own, or one for each node of a cluster. */
 @Command(
         name = "create",
-        description = "Create an instance directory: bin/ etc/ data/ log/ lib/, with a configuration and a credential."
-                + " With --nodes or --node, one for each node of a cluster, below DIR.",
+        description = "Create an instance directory (bin/ etc/ data/ log/ lib/) with a configuration and a"
+                + " credential. With --nodes or --node, create one below DIR for each node of a cluster.",
         mixinStandardHelpOptions = true,
         versionProvider = Version.class)
 public final class CreateCommand implements Runnable {
     private final InstantSource clock;
     private final SecureRandom random;
 
-    @Parameters(paramLabel = "DIR", description = "a directory that does not exist yet or is empty")
+    @Parameters(paramLabel = "DIR", description = "Directory to create; must be empty or not exist yet")
     private Path directory = Path.of("");
 
     @Option(
             names = "--nodes",
             paramLabel = "N",
-            description = "a cluster of N nodes on this machine: DIR/n1 and so on, the ports of each one higher than"
-                    + " those of the one before")
+            description = "Create a cluster of N nodes on this machine in DIR/n1 and so on; the ports increase by"
+                    + " one from node to node")
     private @Nullable Integer nodes;
 
     @Option(
             names = "--node",
             paramLabel = "ID=HOST[:PORT]",
-            description = "a node on a machine of its own, by the port between nodes; once for each node of the"
-                    + " cluster. DIR/ID is to be copied to that machine")
+            description = "ID and peer endpoint of a node on a separate machine; repeat for each node of the"
+                    + " cluster, then copy DIR/ID to that machine")
     private List<String> machines = new ArrayList<>();
 
     @Option(
             names = "--from",
             paramLabel = "INSTANCE",
             description =
-                    "takes over the configuration of this instance directory of Apache Artemis, which stays as it is")
+                    "Migrate the configuration of this Apache Artemis instance directory, which is not" + " modified")
     private @Nullable Path from;
 
     @Mixin
     private PortOptions portOptions = new PortOptions();
 
-    @Option(names = "--tls", description = "certificates between the nodes; always made when a node is not on loopback")
+    @Option(
+            names = "--tls",
+            description = "Use TLS certificates between the nodes; always enabled if a node is not on loopback")
     private boolean isTls;
 
     @Spec
@@ -80,8 +82,7 @@ public final class CreateCommand implements Runnable {
     public void run() {
         if (nodes != null && !machines.isEmpty()) {
             throw new ParameterException(
-                    spec.commandLine(),
-                    "--nodes is for one machine, --node for machines of their own: name one of them");
+                    spec.commandLine(), "--nodes (one machine) and --node (separate machines) are mutually exclusive");
         }
         var instance = Optional.ofNullable(from).map(ArtemisInstance::new);
         var maker = new ClusterMaker(Installation.ofThisProcess(), new FirstCredential(System.getenv(), random), clock);
@@ -110,10 +111,10 @@ public final class CreateCommand implements Runnable {
     private void warnOfEven(int count) {
         spec.commandLine()
                 .getErr()
-                .println("warning: a cluster of " + count + " needs " + (count / 2 + 1)
-                        + " nodes to serve, so it survives "
-                        + (count == 2 ? "the loss of none" : "no more losses than one of " + (count - 1)) + "; make "
-                        + (count + 1));
+                .println("warning: a cluster of " + count + " nodes needs " + (count / 2 + 1)
+                        + " nodes to be available, so it tolerates "
+                        + (count == 2 ? "no node failure" : "no more failures than a cluster of " + (count - 1))
+                        + "; use " + (count + 1) + " nodes instead");
     }
 
     private ClusterPlan plan() {
@@ -139,10 +140,12 @@ public final class CreateCommand implements Runnable {
         for (var home : homes) {
             out.println("Created " + home.directory());
         }
-        out.println("  credential     " + homes.get(0).credentials() + ", the same in all");
+        out.println("  credential     " + homes.get(0).credentials() + ", identical on all nodes");
         tellOfKey(out, homes.get(0));
         out.println(
-                machines.isEmpty() ? "Start all of them, each with" : "Copy each to its machine, and start all with");
+                machines.isEmpty()
+                        ? "Start all nodes with"
+                        : "Copy each directory to its machine, then start all nodes with");
         for (var i = 0; i < homes.size(); i++) {
             out.println("  " + ShellWord.of(homes.get(i).launcher()) + " run" + options.get(i));
         }

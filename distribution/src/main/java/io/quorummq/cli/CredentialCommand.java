@@ -26,7 +26,8 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "credential",
         addMethodSubcommands = false,
-        description = "Add, list, change or remove credentials of the cluster; all its nodes follow at once.",
+        description = "Add, list, change or remove the cluster's credentials. Changes take effect on all nodes"
+                + " immediately.",
         mixinStandardHelpOptions = true,
         versionProvider = Version.class)
 public final class CredentialCommand implements Runnable {
@@ -44,41 +45,43 @@ public final class CredentialCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "a command is missing: add, list, set or remove");
+        throw new ParameterException(spec.commandLine(), "missing subcommand: add, list, set or remove");
     }
 
     @Command(
             name = "add",
             mixinStandardHelpOptions = true,
-            description = "Add a credential and print it. Only ids that begin with AKID can sign HTTP requests;"
-                    + " any id can log in by JMS and AMQP.")
+            description = "Add a credential and print it. Only IDs that begin with AKID can sign HTTP requests; any"
+                    + " ID can log in over JMS and AMQP.")
     void add(
             @Mixin HomeOption home,
-            @Parameters(arity = "0..1", paramLabel = "SECRET_ID", description = "generated when absent") @Nullable
+            @Parameters(arity = "0..1", paramLabel = "SECRET_ID", description = "Secret ID; generated if omitted")
+                    @Nullable
                     String secretId,
             @Option(
                             names = "--secret-key",
                             arity = "0..1",
                             interactive = true,
                             paramLabel = "SECRET_KEY",
-                            description = "generated when absent; asked for when the option has no value")
+                            description = "Secret key; generated if omitted, and prompted for if the option has no"
+                                    + " value")
                     @Nullable
                     String secretKey,
             @Option(
                             names = "--role",
                             paramLabel = "ROLE",
-                            description =
-                                    "what <security-settings> of broker.xml grant permissions to, one or more times; "
-                                            + Credential.ADMINISTRATOR + " may do everything")
+                            description = "Role to assign (repeatable); <security-settings> in broker.xml"
+                                    + " grants permissions to roles, and " + Credential.ADMINISTRATOR
+                                    + " has all permissions")
                     @Nullable
                     List<String> roles,
             @Option(
                             names = "--tenant",
                             paramLabel = "TENANT",
                             defaultValue = "default",
-                            description = "the tenant that it belongs to for good")
+                            description = "Tenant that the credential belongs to; cannot be changed later")
                     String tenant,
-            @Option(names = "--json", description = "print as JSON") boolean isJson)
+            @Option(names = "--json", description = "Print JSON") boolean isJson)
             throws IOException {
         var generated = FirstCredential.generated(random);
         var added = new Credential(
@@ -98,11 +101,11 @@ public final class CredentialCommand implements Runnable {
     @Command(
             name = "list",
             mixinStandardHelpOptions = true,
-            description = "List the ids of all credentials with their roles; the keys only when asked for.")
+            description = "List the IDs and roles of all credentials. Keys are printed only with --keys.")
     void list(
             @Mixin HomeOption home,
-            @Option(names = "--keys", description = "print the secret keys too") boolean isWithKeys,
-            @Option(names = "--json", description = "print as JSON") boolean isJson)
+            @Option(names = "--keys", description = "Also print the secret keys") boolean isWithKeys,
+            @Option(names = "--json", description = "Print JSON") boolean isJson)
             throws IOException {
         var credentials = CredentialKeeper.of(home.home(), connector).list();
         if (isJson) {
@@ -135,27 +138,28 @@ public final class CredentialCommand implements Runnable {
     @Command(
             name = "set",
             mixinStandardHelpOptions = true,
-            description =
-                    "Change roles and key of a credential. The key before a new one stays valid until it is removed.")
+            description = "Change the roles or the key of a credential. After a new key is set, the previous"
+                    + " key stays valid until it is removed.")
     void set(
             @Mixin HomeOption home,
-            @Parameters(paramLabel = "SECRET_ID", description = "as listed") String secretId,
+            @Parameters(paramLabel = "SECRET_ID", description = "Secret ID of the credential") String secretId,
             @Option(
                             names = "--role",
                             paramLabel = "ROLE",
-                            description = "one or more times: all roles it is to have; --role= takes all away")
+                            description = "Role to assign (repeatable), replacing all current roles; --role= removes"
+                                    + " all roles")
                     @Nullable
                     List<String> roles,
             @ArgGroup @Nullable NewKey newKey,
             @Option(
                             names = "--remove-older-key",
-                            description =
-                                    "the newest key so far is the only valid one; connections by the other are closed")
+                            description = "Keep only the newest existing key; connections that use the older"
+                                    + " key are closed")
                     boolean isOlderKeyDropped) {
         if (roles == null && newKey == null && !isOlderKeyDropped) {
             throw new ParameterException(
                     spec.commandLine(),
-                    "nothing to change: name --role, --new-key, --secret-key or --remove-older-key");
+                    "nothing to change: specify --role, --new-key, --secret-key or --remove-older-key");
         }
         var key = newKey == null ? null : newKey.key(random);
         CredentialKeeper.of(home.home(), connector)
@@ -168,7 +172,7 @@ public final class CredentialCommand implements Runnable {
 
     /** Where a new key comes from. */
     private static final class NewKey {
-        @Option(names = "--new-key", required = true, description = "generate a new key and print it")
+        @Option(names = "--new-key", required = true, description = "Generate a new key and print it")
         private boolean isGenerated;
 
         @Option(
@@ -177,7 +181,7 @@ public final class CredentialCommand implements Runnable {
                 arity = "0..1",
                 interactive = true,
                 paramLabel = "SECRET_KEY",
-                description = "the new key; asked for when the option has no value")
+                description = "New secret key; prompted for if the option has no value")
         private @Nullable String given;
 
         private String key(SecureRandom random) {
@@ -192,9 +196,10 @@ public final class CredentialCommand implements Runnable {
     @Command(
             name = "remove",
             mixinStandardHelpOptions = true,
-            description = "Remove a credential; connections that logged in by it are closed.")
+            description = "Remove a credential and close the connections that use it.")
     void remove(
-            @Mixin HomeOption home, @Parameters(paramLabel = "SECRET_ID", description = "as listed") String secretId) {
+            @Mixin HomeOption home,
+            @Parameters(paramLabel = "SECRET_ID", description = "Secret ID of the credential") String secretId) {
         CredentialKeeper.of(home.home(), connector).remove(secretId);
         out().println("Removed " + secretId);
     }

@@ -27,8 +27,8 @@ interface CredentialKeeper extends Users {
     /** The file only seeds a cluster: what is changed in it after the first start would have no effect. */
     static CredentialKeeper of(Home home, ClusterConnector connector) {
         if (!Files.exists(home.credentials())) {
-            throw new ConfigurationException("no home of a node at " + home.directory()
-                    + ": name one by --home or QUORUMMQ_HOME, or make one with 'quorummq create'");
+            throw new ConfigurationException("no instance directory at " + home.directory()
+                    + ": specify one with --home or QUORUMMQ_HOME, or create one with 'quorummq create'");
         }
         return new IdentityFiles(home.data()).identity().isPresent()
                 ? new OfCluster(home, connector)

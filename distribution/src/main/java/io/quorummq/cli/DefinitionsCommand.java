@@ -63,7 +63,7 @@ public final class DefinitionsCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "definitions needs a command: export or import");
+        throw new ParameterException(spec.commandLine(), "missing subcommand for definitions: export or import");
     }
 
     @Command(name = "export", mixinStandardHelpOptions = true, description = "Write the definitions as JSON.")
@@ -72,14 +72,16 @@ public final class DefinitionsCommand implements Runnable {
                             arity = "0..1",
                             paramLabel = "FILE",
                             defaultValue = PipedBody.NAME,
-                            description = "made anew, for its owner alone; - or nothing: standard output")
+                            description = "File to create or replace, readable only by its owner; - or omitted:"
+                                    + " standard output")
                     Path file,
-            @Option(names = "--secrets", description = "with the keys of the users; needs a FILE") boolean hasSecrets,
-            @Option(names = "--no-users", description = "without users") boolean isWithoutUsers) {
+            @Option(names = "--secrets", description = "Include the users' secret keys; requires FILE")
+                    boolean hasSecrets,
+            @Option(names = "--no-users", description = "Do not export users") boolean isWithoutUsers) {
         var isPiped = file.toString().equals(PipedBody.NAME);
         if (isPiped && hasSecrets) {
             throw new ParameterException(
-                    spec.commandLine(), "--secrets needs a FILE, which only its owner will be able to read");
+                    spec.commandLine(), "--secrets requires a FILE, which only its owner will be able to read");
         }
         if (!isPiped) {
             requireReplaceable(file);
@@ -95,13 +97,13 @@ public final class DefinitionsCommand implements Runnable {
                 SyncedFiles.replace(file, text.getBytes(UTF_8));
             }
             if (out.checkError()) {
-                throw new IllegalStateException("standard output did not take the definitions");
+                throw new IllegalStateException("failed to write the definitions to standard output");
             }
             for (var name : definitions.signedSubscriptions()) {
                 spec.commandLine()
                         .getErr()
                         .println("the signatureKey of subscription " + name
-                                + " is not exported: add it for another cluster");
+                                + " is not exported: add it before importing into another cluster");
             }
         });
     }
@@ -109,12 +111,15 @@ public final class DefinitionsCommand implements Runnable {
     @Command(
             name = "import",
             mixinStandardHelpOptions = true,
-            description = "Check a whole file, then create and set what it names. Nothing is deleted.")
+            description = "Validate a definitions file, then create or update the objects that it defines. Nothing"
+                    + " is deleted.")
     int importFrom(
-            @Parameters(paramLabel = "FILE", description = "as export writes it; -: standard input") Path file,
-            @Option(names = "--dry-run", description = "only say what would change") boolean isDry,
-            @Option(names = "--no-users", description = "pass over the users of the file") boolean isWithoutUsers,
-            @Option(names = "--yes", description = "also set attributes for which messages are too old") boolean yes)
+            @Parameters(paramLabel = "FILE", description = "File in the format written by export; -: standard input")
+                    Path file,
+            @Option(names = "--dry-run", description = "Show the changes without applying them") boolean isDry,
+            @Option(names = "--no-users", description = "Ignore the users in the file") boolean isWithoutUsers,
+            @Option(names = "--yes", description = "Also apply attributes that would expire existing messages")
+                    boolean yes)
             throws IOException {
         var wanted = DefinitionsFile.parse(read(file));
         var home = isWithoutUsers || !wanted.hasUsers() ? null : homeOfUsers();
@@ -146,9 +151,10 @@ public final class DefinitionsCommand implements Runnable {
             change.make().run();
         } catch (CompletionException | CredentialException | ClusterException e) {
             throw new IllegalStateException(
-                    "stopped at '" + change.text() + "': "
+                    "import stopped at '" + change.text() + "': "
                             + FutureFailure.cause(e).getMessage()
-                            + "; what was printed is done, and the same import goes on from here",
+                            + "; the changes printed so far were applied, and running the same import again"
+                            + " resumes from here",
                     e);
         }
     }
@@ -159,7 +165,7 @@ public final class DefinitionsCommand implements Runnable {
                 Files.exists(file, LinkOption.NOFOLLOW_LINKS) && !Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS);
         if (isOther || !Files.isDirectory(file.toAbsolutePath().resolveSibling("."))) {
             throw new ParameterException(
-                    spec.commandLine(), "FILE=" + file + ", allowed: a plain file in a directory that exists, or -");
+                    spec.commandLine(), "FILE=" + file + ", allowed: a regular file in an existing directory, or -");
         }
     }
 
@@ -167,7 +173,7 @@ public final class DefinitionsCommand implements Runnable {
         try (var in = file.toString().equals(PipedBody.NAME) ? input : Files.newInputStream(file)) {
             var bytes = in.readNBytes(FILE_BYTES_MAX + 1);
             if (bytes.length > FILE_BYTES_MAX) {
-                throw new ConfigurationException(file + " is too long; allowed: " + FILE_BYTES_MAX + " bytes");
+                throw new ConfigurationException(file + " is too large; maximum: " + FILE_BYTES_MAX + " bytes");
             }
             return bytes;
         } catch (IOException e) {
@@ -177,10 +183,10 @@ public final class DefinitionsCommand implements Runnable {
 
     private Home homeOfUsers() {
         return commands.home()
-                .orElseThrow(
-                        () -> new ParameterException(
-                                spec.commandLine(),
-                                "users are reached through the home of a node: give --home instead of --endpoint, or --no-users"));
+                .orElseThrow(() -> new ParameterException(
+                        spec.commandLine(),
+                        "accessing users requires a node's instance directory: specify --home"
+                                + " instead of --endpoint, or use --no-users"));
     }
 
     private Users usersOf(Home home) {

@@ -16,9 +16,8 @@ import picocli.CommandLine.Spec;
 /** Shows the product at work, in one run that needs nothing and leaves nothing. */
 @Command(
         name = "demo",
-        description =
-                "Show the product at work: three nodes, one queue used by CMQ HTTP, JMS and AMQP, and what a dead leader"
-                        + " costs.",
+        description = "Run a demo: three nodes, one queue shared by CMQ HTTP, JMS and AMQP clients, and a"
+                + " leader failover.",
         mixinStandardHelpOptions = true,
         versionProvider = Version.class)
 public final class DemoCommand implements Callable<Integer> {
@@ -29,10 +28,11 @@ public final class DemoCommand implements Callable<Integer> {
             names = "--nodes",
             paramLabel = "N",
             defaultValue = "3",
-            description = "3 (default): a cluster of three processes, whose leader is killed; 1: one node")
+            description = "Number of nodes; 3 (default): a cluster of three processes whose leader is killed; 1: a"
+                    + " single node")
     private int nodes;
 
-    @Option(names = "--log", description = "show the nodes' log too, not only what the demo tells")
+    @Option(names = "--log", description = "Show the nodes' logs in addition to the demo's output")
     private boolean isLogShown;
 
     @Spec

@@ -31,7 +31,7 @@ final class Errors {
                 command,
                 wrong instanceof UnmatchedArgumentException unmatched
                         ? Unmatched.text(unmatched)
-                        : Objects.requireNonNullElse(wrong.getMessage(), "wrong usage"));
+                        : Objects.requireNonNullElse(wrong.getMessage(), "invalid usage"));
         command.getErr().println("Try '" + command.getCommandSpec().qualifiedName() + " --help'.");
         return USAGE;
     }

@@ -10,9 +10,12 @@ import picocli.CommandLine.Spec;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /** {@code help queue set}: what {@code queue set --help} says. */
-@Command(name = "help", helpCommand = true, description = "Show the help of a command: help queue set")
+@Command(name = "help", helpCommand = true, description = "Show the help for a command, for example: help queue set")
 public final class HelpCommand implements Runnable {
-    @Parameters(paramLabel = "COMMAND", arity = "0..*", description = "its words; none: all commands")
+    @Parameters(
+            paramLabel = "COMMAND",
+            arity = "0..*",
+            description = "Command and subcommand; if omitted, all commands are listed")
     private List<String> words = new ArrayList<>();
 
     @Spec

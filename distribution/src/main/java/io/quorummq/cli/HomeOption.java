@@ -11,7 +11,7 @@ final class HomeOption {
     @Option(
             names = "--home",
             paramLabel = "DIR",
-            description = "the node's home; else $QUORUMMQ_HOME, else ./quorummq-data")
+            description = "Instance directory of the node (default: $QUORUMMQ_HOME, otherwise ./quorummq-data)")
     private @Nullable Path directory;
 
     Home home() {

@@ -20,15 +20,16 @@ import picocli.CommandLine.Spec;
         name = "import",
         mixinStandardHelpOptions = true,
         versionProvider = Version.class,
-        description = "Let a new cluster begin with the queues and messages of a stopped Artemis 2.x broker: make it by"
-                + " 'create', import, then start it. The old broker's files are only read.")
+        description = "Import the queues and messages of a stopped Artemis 2.x broker into a new cluster. Create the"
+                + " cluster with 'create', run the import, then start it. The old broker's files are not"
+                + " modified.")
 public final class ImportCommand implements Runnable {
     private final InstantSource clock;
 
     @Mixin
     private HomeOption home = new HomeOption();
 
-    @Parameters(paramLabel = "DIR", description = "the old broker's instance, or its data directory")
+    @Parameters(paramLabel = "DIR", description = "Instance directory or data directory of the old broker")
     private Path directory = Path.of("");
 
     @Spec
@@ -54,10 +55,10 @@ public final class ImportCommand implements Runnable {
                 out.flush();
             });
             if (cluster.elsewhere().isEmpty()) {
-                out.println(cluster.homes().size() == 1 ? "Start it with" : "Start all of them, each with");
+                out.println(cluster.homes().size() == 1 ? "Start it with" : "Start all nodes with");
             } else {
-                out.println("Import the same into " + String.join(", ", cluster.elsewhere())
-                        + " too, before any is started. Then start all with");
+                out.println("Run the same import for " + String.join(", ", cluster.elsewhere())
+                        + " before starting any node. Then start all nodes with");
             }
             cluster.homes().forEach(made -> out.println("  " + ShellWord.of(made.launcher()) + " run"));
         } catch (IOException e) {

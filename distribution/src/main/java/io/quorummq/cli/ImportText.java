@@ -28,7 +28,7 @@ final class ImportText {
         row(out, "  on pages", survey.paged(), "");
         row(out, "  large", survey.large(), "");
         row(out, "  scheduled", survey.scheduled(), "");
-        row(out, "prepared", survey.prepared(), "transactions; who ends them needs the permission manage");
+        row(out, "prepared", survey.prepared(), "transactions; completing them requires the permission manage");
         row(out, "duplicate ids", survey.duplicateIds(), "");
         survey.settings().forEach((kind, count) -> row(out, kind, count, remark(kind)));
         notes().forEach(note -> out.println("Note: " + note));
@@ -36,24 +36,26 @@ final class ImportText {
 
     private static String remark(String setting) {
         return setting.equals(Survey.USERS)
-                ? "of no use here: make new ones by 'quorummq credential add'"
-                : "made while it ran; they win over broker.xml";
+                ? "not usable here: create new ones with 'quorummq credential add'"
+                : "created at runtime; they take precedence over broker.xml";
     }
 
     private List<String> notes() {
         var notes = new ArrayList<String>();
         var unseen = names(queue -> queue.kind() == OldQueue.Kind.QUEUE && !queue.isForCmq());
         if (!unseen.isEmpty()) {
-            notes.add("CMQ callers do not see " + unseen + ": their names are not CMQ's, or they are queues that"
-                    + " CMQ does not know. JMS and AMQP clients use them as before.");
+            notes.add("CMQ callers do not see " + unseen
+                    + ": their names are not valid in CMQ, or CMQ does not support their queue type. JMS and"
+                    + " AMQP clients can use them as before.");
         }
         var forwarded = messages(OldQueue::isForNeighbour);
         if (forwarded > 0) {
-            notes.add(forwarded + " messages are on their way to other brokers of the old cluster, and stay in "
-                    + names(queue -> queue.isForNeighbour() && queue.messages() > 0)
-                    + ": start the old cluster until they have gone, and import again.");
+            notes.add(forwarded
+                    + " messages are waiting to be forwarded to other brokers of the old cluster and will remain"
+                    + " in " + names(queue -> queue.isForNeighbour() && queue.messages() > 0)
+                    + ": run the old cluster until they are forwarded, then import again.");
         }
-        notTaken.forEach(left -> notes.add("not taken: " + left));
+        notTaken.forEach(left -> notes.add("not imported: " + left));
         return notes;
     }
 

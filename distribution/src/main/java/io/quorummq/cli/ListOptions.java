@@ -22,30 +22,32 @@ final class ListOptions {
     private static final Duration COUNT_PAUSE = Duration.ofMillis(100);
     private static final int COUNT_LOOKS_MAX = 20;
 
-    @Option(names = "--json", description = "as a JSON array; with --watch one on each line")
+    @Option(names = "--json", description = "Print a JSON array; with --watch, one array per line")
     private boolean isJson;
 
-    @Option(names = "--table", description = "as a table, also into a pipe")
+    @Option(names = "--table", description = "Print a table even if the output is piped")
     private boolean isTable;
 
-    @Option(names = "--limit", paramLabel = "N", converter = Positive.class, description = "only the first N")
+    @Option(names = "--limit", paramLabel = "N", converter = Positive.class, description = "Show only the first N rows")
     private int limit = Integer.MAX_VALUE;
 
-    @Option(names = "--watch", description = "again and again until Ctrl-C, queues and topics with their rates")
+    @Option(
+            names = "--watch",
+            description = "Refresh the list until Ctrl-C is pressed; includes rates for queues and topics")
     private boolean isWatched;
 
     @Option(
             names = "--interval",
             paramLabel = "SECONDS",
             converter = Positive.class,
-            description = "between two looks of --watch (default: 2)")
+            description = "Seconds between refreshes with --watch (default: 2)")
     private int seconds = 2;
 
     @Option(
             names = "--times",
             paramLabel = "N",
             converter = Positive.class,
-            description = "watch, and end after N looks")
+            description = "Watch the list and exit after printing it N times")
     private int times;
 
     /** The rows that contain the word, or all. */
@@ -109,7 +111,7 @@ final class ListOptions {
                     if (look == times || !CmqRefusal.isTransient(e)) {
                         throw e;
                     }
-                    err.println(FutureFailure.cause(e).getMessage() + "; asking again");
+                    err.println(FutureFailure.cause(e).getMessage() + "; retrying");
                     rates = new Rates(report.key());
                 }
             }
@@ -130,7 +132,7 @@ final class ListOptions {
                 printLines(report.table(rows, listed.timeMillis(), hasRates));
             }
             if (listed.isCounting()) {
-                err.println("the node is still counting: these figures are behind");
+                err.println("the node is still counting messages: these numbers are not up to date");
             }
         }
 

@@ -21,8 +21,8 @@ record MigrationReport(Home old, Home created) {
         var findings = findings();
         findings.forEach(out::println);
         if (findings.stream().anyMatch(Finding::isMistake)) {
-            out.println("Fix the faults in the new instance before you start it, and verify that with 'quorummq check "
-                    + ShellWord.of(created.directory()) + "'");
+            out.println("Fix the errors in the new instance before you start it, and verify the result with"
+                    + " 'quorummq check " + ShellWord.of(created.directory()) + "'");
         }
     }
 

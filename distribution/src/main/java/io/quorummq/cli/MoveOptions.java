@@ -13,20 +13,20 @@ final class MoveOptions {
     @Mixin
     private SelectionOptions selection = new SelectionOptions();
 
-    @Option(names = "--max", paramLabel = "N", converter = Positive.class, description = "N messages at most")
+    @Option(names = "--max", paramLabel = "N", converter = Positive.class, description = "Maximum number of messages")
     private int max;
 
     @Option(
             names = "--rate",
             paramLabel = "N",
             converter = Positive.class,
-            description = "messages a second, up to 100000 (default: 1000)")
+            description = "Messages per second, up to 100000 (default: 1000)")
     private int rate;
 
-    @Option(names = "--no-wait", description = "print the id of the move and end; see 'queue moves'")
+    @Option(names = "--no-wait", description = "Print the ID of the move and exit without waiting; see 'queue moves'")
     private boolean isDetached;
 
-    @Option(names = "--json", description = "the outcome as a JSON object")
+    @Option(names = "--json", description = "Print the result as a JSON object")
     private boolean isJson;
 
     /** @param target null: each dead letter back to where it came from */
@@ -90,18 +90,18 @@ final class MoveOptions {
         var name = "move " + move.text("moveId");
         var missing = Math.min(selection.ids().size(), max == 0 ? Integer.MAX_VALUE : max) - move.number("moved");
         if (move.text("state").equals("cancelled")) {
-            throw new IllegalStateException(name + " was cancelled");
+            throw new IllegalStateException(name + " was canceled");
         }
         if (!move.text("state").equals("done")) {
             throw new IllegalStateException(name + " failed: " + move.text("problem"));
         }
         if (move.number("skipped") > 0) {
             throw new IllegalStateException(
-                    move.number("skipped") + " could not be moved; the last: " + move.text("problem"));
+                    move.number("skipped") + " could not be moved; last error: " + move.text("problem"));
         }
         if (missing > 0) {
             throw new IllegalStateException(
-                    missing + " of the messages that --id names: not found among the visible ones of "
+                    missing + " of the messages given by --id could not be found among the visible messages of "
                             + move.text("queueName"));
         }
     }

@@ -47,7 +47,8 @@ record MoveProgress(CmqClient client, Terminal terminal, PrintWriter err) {
 
     private void tell(Row move, int look) {
         if (look == 0) {
-            err.println("this goes on after Ctrl-C; to stop it: quorummq queue cancel " + move.text("moveId"));
+            err.println(
+                    "the move continues after Ctrl-C; to stop it, run: quorummq queue cancel " + move.text("moveId"));
         }
         if (terminal.isPresent()) {
             err.print(Terminal.CLEAR_LINE + counts(move) + " so far");
@@ -65,14 +66,16 @@ record MoveProgress(CmqClient client, Terminal terminal, PrintWriter err) {
                 return Listing.MOVES.all(client, Map.of("moveId", id)).stream()
                         .findFirst()
                         .orElseThrow(() -> new IllegalStateException(
-                                "move " + id + " ended with its leader after at least " + counts(last)
-                                        + "; no message is lost or doubled: repeat the command for the rest"));
+                                "move " + id + " was interrupted by a leader change after at least " + counts(last)
+                                        + "; no message was lost or duplicated: repeat the command to process"
+                                        + " the remaining messages"));
             } catch (CompletionException e) {
                 if (look == UNANSWERED_LOOKS_MAX || !CmqRefusal.isTransient(e)) {
                     throw new IllegalStateException(
-                            "no word of move " + id + " since " + counts(last) + " ("
+                            "cannot get the status of move " + id + "; last known progress: " + counts(last) + " ("
                                     + FutureFailure.cause(e).getMessage()
-                                    + "): unless 'quorummq queue moves' lists it at another node, repeat the command for the rest",
+                                    + "): unless 'quorummq queue moves' lists it on another node, repeat the"
+                                    + " command to process the remaining messages",
                             e);
                 }
                 terminal.await(PAUSE);

@@ -35,7 +35,8 @@ record NamedQueue(CmqClient client, String name) {
         return either(() -> client.sendMessage(name, body, delay).join(), () -> {
             if (!delay.isZero()) {
                 throw new IllegalStateException(
-                        "--delay is for queues that the CMQ API knows, and " + name + " is none");
+                        "--delay is supported only for queues that are visible to the CMQ API, and " + name
+                                + " is not");
             }
             return client.answer("PutMessage", Map.of("queueName", name, "msgBody", body))
                     .text("msgId");

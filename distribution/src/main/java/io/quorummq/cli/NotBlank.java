@@ -8,7 +8,7 @@ final class NotBlank implements CommandLine.ITypeConverter<String> {
     @Override
     public String convert(String text) {
         if (text.isBlank()) {
-            throw new CommandLine.TypeConversionException("it is empty");
+            throw new CommandLine.TypeConversionException("the value must not be empty");
         }
         return text;
     }

@@ -28,7 +28,9 @@ record PipedBody(InputStream input) {
                     : LAST_LINE_END.matcher(TextFile.decode(bytes)).replaceFirst("");
         } catch (CharacterCodingException e) {
             throw new ParameterException(
-                    command.commandLine(), "standard input is not text in UTF-8, as messages of the CMQ API are", e);
+                    command.commandLine(),
+                    "standard input is not UTF-8 text, which the CMQ API requires for messages",
+                    e);
         }
     }
 }

@@ -14,8 +14,8 @@ import picocli.CommandLine.TypeConversionException;
 /** A time in the past, as people write it: so long ago, or by a clock. */
 record PointInTime(String text) {
     static final String FORMS =
-            "so long ago as -90s, -30m, -2h or -3d, in Unix seconds, as 2026-05-31T08:00 by this machine's clock, or with a zone as"
-                    + " 2026-05-31T08:00:00Z";
+            "A relative time (-90s, -30m, -2h, -3d), Unix seconds, a local time (2026-05-31T08:00), or"
+                    + " a time with a zone (2026-05-31T08:00:00Z)";
 
     private static final Pattern AGO = Pattern.compile("-([0-9]{1,9})([smhd])");
     private static final Pattern SECONDS = Pattern.compile("[0-9]{1,12}");
@@ -34,7 +34,7 @@ record PointInTime(String text) {
                     ? OffsetDateTime.parse(text).toInstant()
                     : LocalDateTime.parse(text.replace(' ', 'T')).atZone(zone).toInstant();
         } catch (DateTimeException e) {
-            throw new TypeConversionException("'" + text + "' is no time; allowed: " + FORMS);
+            throw new TypeConversionException("'" + text + "' is not a valid time. Allowed: " + FORMS);
         }
     }
 }

@@ -10,22 +10,34 @@ import picocli.CommandLine.Option;
 
 /** The options that say on which ports a node listens. */
 final class PortOptions {
-    @Option(names = "--port-offset", paramLabel = "N", description = "added to every usual port that is not named")
+    @Option(
+            names = "--port-offset",
+            paramLabel = "N",
+            description = "Offset added to the default of every port that is not set explicitly")
     private int offset;
 
-    @Option(names = "--cmq-port", paramLabel = "N", description = "CMQ HTTP (default: 8080); 0, as for all: a free one")
+    @Option(
+            names = "--cmq-port",
+            paramLabel = "N",
+            description = "CMQ HTTP port (default: 8080); for any port, 0 picks a free one")
     private @Nullable Integer cmq;
 
-    @Option(names = "--core-port", paramLabel = "N", description = "core and AMQP (default: 61616)")
+    @Option(names = "--core-port", paramLabel = "N", description = "Core and AMQP port (default: 61616)")
     private @Nullable Integer core;
 
     @Option(names = "--amqp-port", paramLabel = "N", description = "AMQP (default: 5672)")
     private @Nullable Integer amqp;
 
-    @Option(names = "--admin-port", paramLabel = "N", description = "health and metrics (default: 9090)")
+    @Option(
+            names = "--admin-port",
+            paramLabel = "N",
+            description = "Admin port for health checks and metrics (default: 9090)")
     private @Nullable Integer admin;
 
-    @Option(names = "--raft-port", paramLabel = "N", description = "between nodes (default: 7400)")
+    @Option(
+            names = "--raft-port",
+            paramLabel = "N",
+            description = "Peer port for traffic between nodes (default: 7400)")
     private @Nullable Integer raft;
 
     /** Refuses what is no port. */

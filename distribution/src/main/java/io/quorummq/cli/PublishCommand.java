@@ -18,7 +18,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "publish",
         mixinStandardHelpOptions = true,
-        description = "Publish messages to a topic of a running node, all or none, and print their ids.")
+        description = "Publish messages atomically to a topic of a running node and print their IDs.")
 public final class PublishCommand implements Callable<Integer> {
     private final PipedBody piped;
 
@@ -29,31 +29,32 @@ public final class PublishCommand implements Callable<Integer> {
     @SuppressWarnings("NullAway.Init") // set before the command runs
     private CommandSpec spec;
 
-    @Parameters(index = "0", paramLabel = "TOPIC", description = "name of the topic")
+    @Parameters(index = "0", paramLabel = "TOPIC", description = "Topic name")
     private String topic = "";
 
     @Parameters(
             index = "1..*",
             arity = "0..*",
             paramLabel = "BODY",
-            description = "text of a message, up to 16 of them; - or nothing reads one from standard input, without its"
-                    + " last line end")
+            description = "Message bodies, up to 16; - or omitted: read one from standard input, without its"
+                    + " trailing newline")
     private List<String> bodies = List.of(PipedBody.NAME);
 
     @Option(
             names = "--tag",
             split = ",",
             paramLabel = "TAG",
-            description = "a tag of the messages, up to five: subscriptions with other tags alone get none")
+            description = "Message tag, up to five; subscriptions that filter only on other tags do not receive the"
+                    + " messages")
     private List<String> tags = List.of();
 
     @Option(
             names = "--routing-key",
             paramLabel = "KEY",
-            description = "words joined by dots, for topics that filter by them")
+            description = "Dot-separated routing key, for topics that filter by routing key")
     private @Nullable String routingKey;
 
-    @Option(names = "--exact", description = "publish standard input as it is, with its last line end")
+    @Option(names = "--exact", description = "Publish standard input unchanged, including its trailing newline")
     private boolean exact;
 
     /** Reads a body from the input when none is given as an argument. */

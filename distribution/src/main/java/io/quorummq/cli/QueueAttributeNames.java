@@ -45,7 +45,8 @@ final class QueueAttributeNames {
             if (change.getValue().isEmpty()) {
                 if (OF_POLICY.contains(change.getKey())) {
                     throw new ParameterException(
-                            command, change.getKey() + " has no value; " + POLICY + "=none ends the whole policy");
+                            command,
+                            change.getKey() + " has no value; use " + POLICY + "=none to remove the whole policy");
                 }
                 change.setValue(NONE);
             }

@@ -22,8 +22,9 @@ import picocli.CommandLine.Spec;
         description = "List and change queues of a running node; browse, move and purge their messages.")
 public final class QueueCommand implements Runnable {
     private static final String ATTRIBUTES =
-            "attributes by their CMQ names, in any letter case: maxMsgHeapNum, pollingWaitSeconds, visibilityTimeout,"
-                    + " maxMsgSize, msgRetentionSeconds, rewindSeconds, trace, deadLetterPolicy; the value none takes one away";
+            "Attributes by their CMQ names, case-insensitive: maxMsgHeapNum, pollingWaitSeconds,"
+                    + " visibilityTimeout, maxMsgSize, msgRetentionSeconds, rewindSeconds, trace,"
+                    + " deadLetterPolicy; the value none removes an attribute";
 
     @Mixin
     private CmqCommands commands;
@@ -48,24 +49,27 @@ public final class QueueCommand implements Runnable {
     public void run() {
         throw new ParameterException(
                 spec.commandLine(),
-                "queue needs a command: list, show, create, set, delete, clear, rewind, browse, consumers,"
-                        + " dead-letters, move, redrive, purge, moves or cancel");
+                "missing subcommand for queue: list, show, create, set, delete, clear, rewind, browse,"
+                        + " consumers, dead-letters, move, redrive, purge, moves or cancel");
     }
 
     @Command(
             name = "list",
             mixinStandardHelpOptions = true,
-            description = "List queues with their counts; into a pipe, their names alone.")
+            description = "List queues with their message counts. If the output is piped, print only their names.")
     int list(
-            @Parameters(arity = "0..1", paramLabel = "WORD", description = "only queues whose name contains it")
+            @Parameters(
+                            arity = "0..1",
+                            paramLabel = "WORD",
+                            description = "Show only queues whose name contains this text")
                     @Nullable
                     String word,
             @Option(
                             names = "--sort",
                             paramLabel = "BY",
                             defaultValue = "name",
-                            description =
-                                    "name (default); or the greatest first: messages, oldest, consumers, deadLettered")
+                            description = "Sort by name (default), or in descending order by messages,"
+                                    + " oldest, consumers or deadLettered")
                     String sort,
             @Mixin ListOptions list) {
         return list.print(commands, spec, Report.QUEUES, Map.of("searchWord", word == null ? "" : word, "sort", sort));
@@ -76,8 +80,8 @@ public final class QueueCommand implements Runnable {
             mixinStandardHelpOptions = true,
             description = "Show a queue's attributes and counts, and when its next delayed message is due.")
     int show(
-            @Parameters(paramLabel = "QUEUE", description = "its name") String queue,
-            @Option(names = "--json", description = "as a JSON object") boolean json) {
+            @Parameters(paramLabel = "QUEUE", description = "Queue name") String queue,
+            @Option(names = "--json", description = "Print a JSON object") boolean json) {
         return commands.run(spec, (client, out) -> {
             var description = new NamedQueue(client, queue).describe();
             if (json) {
@@ -93,9 +97,9 @@ public final class QueueCommand implements Runnable {
         });
     }
 
-    @Command(name = "create", mixinStandardHelpOptions = true, description = "Create a queue and print its id.")
+    @Command(name = "create", mixinStandardHelpOptions = true, description = "Create a queue and print its ID.")
     int create(
-            @Parameters(index = "0", paramLabel = "QUEUE", description = "its name") String queue,
+            @Parameters(index = "0", paramLabel = "QUEUE", description = "Queue name") String queue,
             @Parameters(index = "1..*", arity = "0..*", paramLabel = "NAME=VALUE", description = ATTRIBUTES) @Nullable
                     List<String> attributes) {
         var known = QueueAttributeNames.parse(
@@ -108,16 +112,18 @@ public final class QueueCommand implements Runnable {
 
     @Command(name = "set", mixinStandardHelpOptions = true, description = "Change attributes of a queue.")
     int set(
-            @Parameters(index = "0", paramLabel = "QUEUE", description = "its name") String queue,
+            @Parameters(index = "0", paramLabel = "QUEUE", description = "Queue name") String queue,
             @Parameters(index = "1..*", arity = "0..*", paramLabel = "NAME=VALUE", description = ATTRIBUTES) @Nullable
                     List<String> attributes,
             @Option(
                             names = "--no-limits",
-                            description =
-                                    "take away those of maxMsgHeapNum, maxMsgSize and msgRetentionSeconds that are not"
-                                            + " given")
+                            description = "Remove the limits maxMsgHeapNum, maxMsgSize and"
+                                    + " msgRetentionSeconds, except those given a value")
                     boolean noLimits,
-            @Option(names = "--yes", description = "do not ask when messages are too old for the new attributes")
+            @Option(
+                            names = "--yes",
+                            description =
+                                    "Do not ask for confirmation if the new attributes would expire existing messages")
                     boolean yes) {
         var changes = QueueAttributeNames.parseChanges(
                 spec.subcommands().getOrDefault("set", spec.commandLine()),
@@ -133,37 +139,40 @@ public final class QueueCommand implements Runnable {
     }
 
     @Command(name = "delete", mixinStandardHelpOptions = true, description = "Delete a queue and its messages.")
-    int delete(@Parameters(paramLabel = "QUEUE", description = "its name") String queue) {
+    int delete(@Parameters(paramLabel = "QUEUE", description = "Queue name") String queue) {
         return commands.run(spec, (client, out) -> new NamedQueue(client, queue).delete());
     }
 
     @Command(
             name = "rewind",
             mixinStandardHelpOptions = true,
-            description = "Have the messages come again that were produced since a time, whoever consumed them.")
+            description = "Redeliver the messages produced since a given time, even if they have been consumed.")
     int rewind(
-            @Parameters(paramLabel = "QUEUE", description = "its name; it keeps messages for its rewindSeconds")
+            @Parameters(
+                            paramLabel = "QUEUE",
+                            description = "Queue name; the queue retains consumed messages for its rewindSeconds")
                     String queue,
             @Option(names = "--to", required = true, paramLabel = "TIME", description = PointInTime.FORMS) String time,
             @Option(
                             names = "--dry-run",
-                            description = "only say what would come again, and who receives from the queue")
+                            description = "Show which messages would be redelivered and the queue's consumers,"
+                                    + " without rewinding")
                     boolean isDry) {
         var at = commands.time(spec.subcommands().getOrDefault("rewind", spec.commandLine()), "--to", time);
         return commands.run(spec, (client, out) -> RewindText.print(out, client, queue, at, isDry));
     }
 
     @Command(name = "clear", mixinStandardHelpOptions = true, description = "Delete a queue's messages.")
-    int clear(@Parameters(paramLabel = "QUEUE", description = "its name") String queue) {
+    int clear(@Parameters(paramLabel = "QUEUE", description = "Queue name") String queue) {
         return commands.run(spec, (client, out) -> new NamedQueue(client, queue).clear());
     }
 
     @Command(
             name = "browse",
             mixinStandardHelpOptions = true,
-            description = "Show messages of a queue, and leave them as they are.")
+            description = "Show messages of a queue without consuming them.")
     int browse(
-            @Parameters(index = "0", paramLabel = "QUEUE", description = "its name") String queue,
+            @Parameters(index = "0", paramLabel = "QUEUE", description = "Queue name") String queue,
             @Mixin BrowseOptions browse) {
         return commands.run(spec, (client, out) -> browse.print(client, queue, spec.commandLine()));
     }
@@ -171,9 +180,9 @@ public final class QueueCommand implements Runnable {
     @Command(
             name = "consumers",
             mixinStandardHelpOptions = true,
-            description = "List who receives from a queue by JMS, AMQP and the like.")
+            description = "List a queue's consumers that use JMS, AMQP and other messaging protocols.")
     int consumers(
-            @Parameters(index = "0", paramLabel = "QUEUE", description = "its name") String queue,
+            @Parameters(index = "0", paramLabel = "QUEUE", description = "Queue name") String queue,
             @Mixin ListOptions list) {
         return list.print(commands, spec, Report.CONSUMERS, Map.of("queueName", queue));
     }
@@ -181,12 +190,12 @@ public final class QueueCommand implements Runnable {
     @Command(
             name = "dead-letters",
             mixinStandardHelpOptions = true,
-            description = "List dead letters by where they are, where they came from, and why.")
+            description = "List dead letters grouped by current queue, source queue and reason.")
     int deadLetters(
             @Parameters(
                             arity = "0..1",
                             paramLabel = "WORD",
-                            description = "only those whose queue, source or reason contains it")
+                            description = "Show only entries whose queue, source or reason contains this text")
                     @Nullable
                     String word,
             @Mixin ListOptions list) {
@@ -198,8 +207,8 @@ public final class QueueCommand implements Runnable {
             mixinStandardHelpOptions = true,
             description = "Move visible messages to another queue, each exactly once.")
     int move(
-            @Parameters(index = "0", paramLabel = "QUEUE", description = "where they are") String queue,
-            @Parameters(index = "1", paramLabel = "TARGET", converter = NotBlank.class, description = "where they go")
+            @Parameters(index = "0", paramLabel = "QUEUE", description = "Source queue") String queue,
+            @Parameters(index = "1", paramLabel = "TARGET", converter = NotBlank.class, description = "Target queue")
                     String target,
             @Mixin MoveOptions options) {
         return options.move(commands, spec, queue, target);
@@ -208,9 +217,9 @@ public final class QueueCommand implements Runnable {
     @Command(
             name = "redrive",
             mixinStandardHelpOptions = true,
-            description = "Put dead letters back into the queues that they came from, each exactly once.")
+            description = "Move dead letters back to their source queues, each exactly once.")
     int redrive(
-            @Parameters(index = "0", paramLabel = "QUEUE", description = "where they are, such as DLQ") String queue,
+            @Parameters(index = "0", paramLabel = "QUEUE", description = "Dead-letter queue, such as DLQ") String queue,
             @Mixin MoveOptions options) {
         return options.move(commands, spec, queue, null);
     }
@@ -218,28 +227,32 @@ public final class QueueCommand implements Runnable {
     @Command(
             name = "purge",
             mixinStandardHelpOptions = true,
-            description = "Delete all messages of a queue, or a selection of the visible ones, and say how many.")
+            description = "Delete all messages of a queue, or selected visible messages, and print how many were"
+                    + " deleted.")
     int purge(
-            @Parameters(index = "0", paramLabel = "QUEUE", description = "its name") String queue,
-            @Option(names = "--yes", description = "do not ask at a terminal") boolean yes,
+            @Parameters(index = "0", paramLabel = "QUEUE", description = "Queue name") String queue,
+            @Option(names = "--yes", description = "Do not ask for confirmation") boolean yes,
             @Mixin MoveOptions options) {
         return options.purge(commands, spec, queue, yes ? question -> Optional.of(true) : consent);
     }
 
-    @Command(
-            name = "moves",
-            mixinStandardHelpOptions = true,
-            description = "List the moves that run and the last that ended.")
+    @Command(name = "moves", mixinStandardHelpOptions = true, description = "List running and recently finished moves.")
     int moves(
-            @Parameters(arity = "0..1", paramLabel = "WORD", description = "only those whose queue contains it")
+            @Parameters(
+                            arity = "0..1",
+                            paramLabel = "WORD",
+                            description = "Show only moves whose queue name contains this text")
                     @Nullable
                     String word,
             @Mixin ListOptions list) {
         return list.search(commands, spec, Report.MOVES, word);
     }
 
-    @Command(name = "cancel", mixinStandardHelpOptions = true, description = "Stop a move; what has moved stays so.")
-    int cancel(@Parameters(paramLabel = "MOVE", description = "its id, as 'queue moves' lists it") String id) {
+    @Command(
+            name = "cancel",
+            mixinStandardHelpOptions = true,
+            description = "Cancel a move. Messages that were already moved are not moved back.")
+    int cancel(@Parameters(paramLabel = "MOVE", description = "ID of the move, as listed by 'queue moves'") String id) {
         return commands.run(spec, (client, out) -> {
             var move = client.answer("CancelMove", Map.of("moveId", id));
             out.println(move.text("state") + ": " + MoveProgress.counts(move));

@@ -18,9 +18,9 @@ import picocli.CommandLine.Spec;
         versionProvider = Version.class,
         footerHeading = "%n",
         footer = {
-            "Exit codes: 0 done, 1 failed, 2 wrong usage or configuration.",
+            "Exit codes: 0 success, 1 failure, 2 invalid usage or configuration.",
             "Environment: QUORUMMQ_SECRET_ID and QUORUMMQ_SECRET_KEY (credential), QUORUMMQ_HOME,",
-            "QUORUMMQ_JAVA_OPTS, and QUORUMMQ_CORE_PORT and the like for the properties of broker.xml."
+            "QUORUMMQ_JAVA_OPTS, and variables such as QUORUMMQ_CORE_PORT for the properties of" + " broker.xml."
         })
 public final class QuorumMq implements Runnable {
     @Spec
@@ -74,6 +74,6 @@ public final class QuorumMq implements Runnable {
 
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "a command is missing");
+        throw new ParameterException(spec.commandLine(), "missing command");
     }
 }

@@ -23,7 +23,7 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         description = {
             "Receive messages from a queue of a running node and print their bodies.",
-            "A message that is not deleted can be received again when the queue's visibility timeout has run out."
+            "A message that is not deleted can be received again after the queue's visibility timeout" + " expires."
         })
 public final class ReceiveCommand implements Callable<Integer> {
     private static final int BATCH = 16;
@@ -37,23 +37,29 @@ public final class ReceiveCommand implements Callable<Integer> {
     @SuppressWarnings("NullAway.Init") // set before the command runs
     private CommandSpec spec;
 
-    @Parameters(paramLabel = "QUEUE", description = "name of the queue")
+    @Parameters(paramLabel = "QUEUE", description = "Queue name")
     private String queue = "";
 
-    @Option(names = "--max", paramLabel = "N", defaultValue = "1", description = "most messages (default: 1)")
+    @Option(
+            names = "--max",
+            paramLabel = "N",
+            defaultValue = "1",
+            description = "Maximum number of messages (default: 1)")
     private int max;
 
     @Option(
             names = "--wait",
             paramLabel = "SECONDS",
             defaultValue = "0",
-            description = "how long to wait for the first message, 0 to 30 (default: 0)")
+            description = "Seconds to wait for the first message, 0 to 30 (default: 0)")
     private int waitSeconds;
 
-    @Option(names = "--delete", description = "delete each message once it is printed")
+    @Option(names = "--delete", description = "Delete each message after printing it")
     private boolean delete;
 
-    @Option(names = "--json", description = "each message as a JSON object in a line, with id, handle and times")
+    @Option(
+            names = "--json",
+            description = "Print each message as a JSON object on one line, with its ID, receipt handle and timestamps")
     private boolean json;
 
     /** The options are those of every command that calls the CMQ API. */
@@ -82,7 +88,8 @@ public final class ReceiveCommand implements Callable<Integer> {
             }
             // What was not printed must not be deleted.
             if (out.checkError()) {
-                throw new IOException("standard output cannot be written; the last messages were not deleted");
+                throw new IOException(
+                        "failed to write to standard output; the last messages received were not deleted");
             }
             if (delete) {
                 deleted(client, messages);
@@ -98,8 +105,8 @@ public final class ReceiveCommand implements Callable<Integer> {
                         messages.stream().map(ReceivedMessage::receiptHandle).toList())
                 .join();
         if (!failures.isEmpty()) {
-            throw new IOException(failures.size() + " of " + messages.size() + " messages were not deleted, the first: "
-                    + failures.get(0).message());
+            throw new IOException("failed to delete " + failures.size() + " of " + messages.size()
+                    + " messages; first error: " + failures.get(0).message());
         }
     }
 
@@ -109,7 +116,7 @@ public final class ReceiveCommand implements Callable<Integer> {
             if (!message.deadLetterSource().isEmpty()) {
                 // not among the bodies, which a script may read
                 var reason = message.deadLetterReason().isEmpty() ? "" : ": " + message.deadLetterReason();
-                spec.commandLine().getErr().println("dead letter of queue " + message.deadLetterSource() + reason);
+                spec.commandLine().getErr().println("dead letter from queue " + message.deadLetterSource() + reason);
             }
             return;
         }

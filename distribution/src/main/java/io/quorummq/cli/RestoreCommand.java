@@ -16,13 +16,13 @@ import picocli.CommandLine.Spec;
         name = "restore",
         mixinStandardHelpOptions = true,
         versionProvider = Version.class,
-        description = "Let a new instance begin with a backup: make instances by 'create', restore the same backup into"
-                + " each, then start them.")
+        description = "Restore a backup into a new instance. Create the instances with 'create', restore the same"
+                + " backup into each, then start them.")
 public final class RestoreCommand implements Runnable {
     @Mixin
     private HomeOption home = new HomeOption();
 
-    @Parameters(paramLabel = "DIR", description = "a backup, as 'backup' wrote it")
+    @Parameters(paramLabel = "DIR", description = "Backup directory written by 'backup'")
     private Path directory = Path.of("");
 
     @Spec
@@ -32,12 +32,12 @@ public final class RestoreCommand implements Runnable {
     public void run() {
         var target = home.home();
         if (!Files.exists(target.cluster())) {
-            throw new ConfigurationException("no home of a node at " + target.directory()
-                    + ": make one with 'quorummq create', and name it by --home");
+            throw new ConfigurationException("no instance directory at " + target.directory()
+                    + ": create one with 'quorummq create' and specify it with --home");
         }
         var note = Restoration.of(target).from(directory.toAbsolutePath().normalize());
         var out = spec.commandLine().getOut();
-        out.println("Restored into " + target.directory() + " the backup that was taken at " + note.taken());
-        out.println("Restore it into every other node of this cluster too, before any is started.");
+        out.println("Restored the backup taken at " + note.taken() + " into " + target.directory());
+        out.println("Restore the same backup into every other node of this cluster before starting any of them.");
     }
 }

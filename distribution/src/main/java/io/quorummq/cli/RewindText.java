@@ -25,9 +25,9 @@ final class RewindText {
         var count = preview.number("msgCount");
         out.println(
                 count == 0
-                        ? "no message would come again"
-                        : count + " messages would come again, produced from " + time(preview, "firstMsgTime") + " to "
-                                + time(preview, "lastMsgTime"));
+                        ? "no messages would be redelivered"
+                        : count + " messages would be redelivered, produced from " + time(preview, "firstMsgTime")
+                                + " to " + time(preview, "lastMsgTime"));
         if (preview.members().get("consumers") instanceof List<?> consumers) {
             consumers.forEach(consumer -> out.println("received by " + consumer));
         }

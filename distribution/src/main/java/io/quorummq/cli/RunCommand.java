@@ -30,8 +30,8 @@ import picocli.CommandLine.Spec;
         versionProvider = Version.class,
         footerHeading = "%n",
         footer = {
-            "What the home lacks is made: configuration in etc/, a credential (from QUORUMMQ_SECRET_ID and",
-            "QUORUMMQ_SECRET_KEY when set, else generated), data/ and log/."
+            "Missing files are created: the configuration in etc/, a credential (from" + " QUORUMMQ_SECRET_ID and",
+            "QUORUMMQ_SECRET_KEY if set, otherwise generated), data/ and log/."
         })
 public final class RunCommand implements Runnable {
     private static final int LOOK_MILLIS = 20;
@@ -49,7 +49,7 @@ public final class RunCommand implements Runnable {
             names = "-D",
             paramLabel = "KEY=VALUE",
             mapFallbackValue = "true",
-            description = "sets a property of broker.xml, as -Dquorummq.host=0.0.0.0")
+            description = "Set a property of broker.xml, for example -Dquorummq.host=0.0.0.0")
     private Map<String, String> properties = new LinkedHashMap<>();
 
     @Spec
@@ -82,7 +82,7 @@ public final class RunCommand implements Runnable {
             banner.print(out, firstCredential);
             out.flush();
             if (!node.isReady()) {
-                tell(out, "waiting for other nodes, to elect a leader");
+                tell(out, "waiting for other nodes to elect a leader");
             }
             while (!node.isReady()) {
                 if (stop.await(LOOK_MILLIS)) {

@@ -13,28 +13,28 @@ final class SelectionOptions {
             names = "--id",
             paramLabel = "MSG_ID",
             converter = NotBlank.class,
-            description = "only this message; up to 100 times")
+            description = "Select the message with this ID; repeatable up to 100 times")
     private @Nullable Set<String> ids;
 
     @Option(
             names = "--source",
             paramLabel = "QUEUE",
             converter = NotBlank.class,
-            description = "only dead letters of this queue")
+            description = "Select only dead letters from this queue")
     private String source = "";
 
     @Option(
             names = "--reason",
             paramLabel = "TEXT",
             converter = NotBlank.class,
-            description = "only dead letters of this reason, as 'queue dead-letters' prints it")
+            description = "Select only dead letters with this reason, as printed by 'queue dead-letters'")
     private String reason = "";
 
     @Option(
             names = "--selector",
             paramLabel = "SELECTOR",
             converter = NotBlank.class,
-            description = "only those that match it, as in JMS: region = 'north'")
+            description = "Select only messages that match this JMS selector, for example: region = 'north'")
     private String selector = "";
 
     Set<String> ids() {

@@ -16,7 +16,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "send",
         mixinStandardHelpOptions = true,
-        description = "Send a message to a queue of a running node and print its id.")
+        description = "Send a message to a queue of a running node and print its ID.")
 public final class SendCommand implements Callable<Integer> {
     private final PipedBody piped;
 
@@ -27,7 +27,7 @@ public final class SendCommand implements Callable<Integer> {
     @SuppressWarnings("NullAway.Init") // set before the command runs
     private CommandSpec spec;
 
-    @Parameters(index = "0", paramLabel = "QUEUE", description = "name of the queue")
+    @Parameters(index = "0", paramLabel = "QUEUE", description = "Queue name")
     private String queue = "";
 
     @Parameters(
@@ -35,17 +35,17 @@ public final class SendCommand implements Callable<Integer> {
             arity = "0..1",
             paramLabel = "BODY",
             defaultValue = PipedBody.NAME,
-            description = "text of the message; - or nothing reads it from standard input, without its last line end")
+            description = "Message body; - or omitted: read it from standard input, without its trailing newline")
     private String body = PipedBody.NAME;
 
     @Option(
             names = "--delay",
             paramLabel = "SECONDS",
             defaultValue = "0",
-            description = "seconds until the message can be received")
+            description = "Seconds until the message can be received")
     private long delaySeconds;
 
-    @Option(names = "--exact", description = "send standard input as it is, with its last line end")
+    @Option(names = "--exact", description = "Send standard input unchanged, including its trailing newline")
     private boolean exact;
 
     /** Reads a body from the input when none is given as an argument. */

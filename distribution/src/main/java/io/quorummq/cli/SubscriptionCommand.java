@@ -34,10 +34,11 @@ public final class SubscriptionCommand implements Runnable {
             Stream.concat(Stream.of("endpoint"), OF_ENDPOINTS.stream()).toList(),
             LISTS);
     private static final String ATTRIBUTES =
-            "filterTag or bindingKey, up to five times: which messages; for an HTTP endpoint also notifyStrategy"
-                    + " (EXPONENTIAL_DECAY_RETRY, BACKOFF_RETRY), notifyContentFormat (JSON, SIMPLIFIED,"
-                    + " CLOUDEVENTS_BINARY, CLOUDEVENTS_STRUCTURED), deadLetterQueueName and signatureKey (none takes"
-                    + " either away), and ordered: 1 lets each message wait for the one before it";
+            "Message filter: filterTag or bindingKey, up to five times. For an HTTP endpoint also:"
+                    + " notifyStrategy (EXPONENTIAL_DECAY_RETRY, BACKOFF_RETRY), notifyContentFormat (JSON,"
+                    + " SIMPLIFIED, CLOUDEVENTS_BINARY, CLOUDEVENTS_STRUCTURED), deadLetterQueueName and"
+                    + " signatureKey (none removes either), and ordered (1 makes each message wait for the"
+                    + " previous one)";
 
     @Mixin
     private CmqCommands commands;
@@ -54,23 +55,23 @@ public final class SubscriptionCommand implements Runnable {
     @Override
     public void run() {
         throw new ParameterException(
-                spec.commandLine(), "subscription needs a command: list, show, create, set or delete");
+                spec.commandLine(), "missing subcommand for subscription: list, show, create, set or delete");
     }
 
     @Command(
             name = "list",
             mixinStandardHelpOptions = true,
-            description = "List the subscriptions to a topic, and where they send.")
+            description = "List the subscriptions of a topic and their endpoints.")
     int list(
-            @Parameters(index = "0", paramLabel = "TOPIC", description = "name of the topic") String topic,
+            @Parameters(index = "0", paramLabel = "TOPIC", description = "Topic name") String topic,
             @Parameters(
                             index = "1",
                             arity = "0..1",
                             paramLabel = "WORD",
-                            description = "only subscriptions whose name contains it")
+                            description = "Show only subscriptions whose name contains this text")
                     @Nullable
                     String word,
-            @Option(names = "--json", description = "as a JSON array") boolean json) {
+            @Option(names = "--json", description = "Print a JSON array") boolean json) {
         return commands.run(spec, (client, out) -> {
             var subscriptions = Listing.SUBSCRIPTIONS
                     .all(client, Map.of("topicName", topic, "searchWord", word == null ? "" : word))
@@ -89,11 +90,12 @@ public final class SubscriptionCommand implements Runnable {
     @Command(
             name = "show",
             mixinStandardHelpOptions = true,
-            description = "Show a subscription's attributes, and how many messages it has not pushed yet.")
+            description = "Show a subscription's attributes and the number of messages not yet pushed.")
     int show(
-            @Parameters(index = "0", paramLabel = "TOPIC", description = "name of the topic") String topic,
-            @Parameters(index = "1", paramLabel = "SUBSCRIPTION", description = "its name") String subscription,
-            @Option(names = "--json", description = "as a JSON object") boolean json) {
+            @Parameters(index = "0", paramLabel = "TOPIC", description = "Topic name") String topic,
+            @Parameters(index = "1", paramLabel = "SUBSCRIPTION", description = "Subscription name")
+                    String subscription,
+            @Option(names = "--json", description = "Print a JSON object") boolean json) {
         return commands.run(spec, (client, out) -> {
             var members = new LinkedHashMap<>(client.call("GetSubscriptionAttributes", named(topic, subscription))
                     .join()
@@ -111,14 +113,15 @@ public final class SubscriptionCommand implements Runnable {
     @Command(
             name = "create",
             mixinStandardHelpOptions = true,
-            description = "Subscribe a queue or an HTTP endpoint to a topic, and print the subscription's id.")
+            description = "Subscribe a queue or an HTTP endpoint to a topic, and print the subscription's ID.")
     int create(
-            @Parameters(index = "0", paramLabel = "TOPIC", description = "name of the topic") String topic,
-            @Parameters(index = "1", paramLabel = "SUBSCRIPTION", description = "its name") String subscription,
+            @Parameters(index = "0", paramLabel = "TOPIC", description = "Topic name") String topic,
+            @Parameters(index = "1", paramLabel = "SUBSCRIPTION", description = "Subscription name")
+                    String subscription,
             @Parameters(
                             index = "2",
                             paramLabel = "ENDPOINT",
-                            description = "name of a queue, or http://... or https://...")
+                            description = "Queue name, or a URL that starts with http:// or https://")
                     String endpoint,
             @Parameters(index = "3..*", arity = "0..*", paramLabel = "NAME=VALUE", description = ATTRIBUTES) @Nullable
                     List<String> attributes) {
@@ -138,10 +141,11 @@ public final class SubscriptionCommand implements Runnable {
             name = "set",
             mixinStandardHelpOptions = true,
             description =
-                    "Change attributes of a subscription; the messages that it has not pushed yet go the new way.")
+                    "Change attributes of a subscription. The changes also apply to messages not yet" + " pushed.")
     int set(
-            @Parameters(index = "0", paramLabel = "TOPIC", description = "name of the topic") String topic,
-            @Parameters(index = "1", paramLabel = "SUBSCRIPTION", description = "its name") String subscription,
+            @Parameters(index = "0", paramLabel = "TOPIC", description = "Topic name") String topic,
+            @Parameters(index = "1", paramLabel = "SUBSCRIPTION", description = "Subscription name")
+                    String subscription,
             @Parameters(
                             index = "2..*",
                             arity = "0..*",
@@ -149,14 +153,17 @@ public final class SubscriptionCommand implements Runnable {
                             description = "endpoint; " + ATTRIBUTES)
                     @Nullable
                     List<String> attributes,
-            @Option(names = "--no-tags", description = "take all tags away: every message is meant") boolean noTags) {
+            @Option(
+                            names = "--no-tags",
+                            description = "Remove all filter tags, so that the subscription receives every message")
+                    boolean noTags) {
         var command = spec.subcommands().getOrDefault("set", spec.commandLine());
         var changes = CHANGED.parse(command, attributes == null ? List.of() : attributes);
         if (changes.isEmpty() && !noTags) {
             throw new ParameterException(command, "Missing required parameter: 'NAME=VALUE'");
         }
         if (noTags && changes.keySet().stream().anyMatch(name -> name.startsWith("filterTag."))) {
-            throw new ParameterException(command, "--no-tags and filterTag exclude each other");
+            throw new ParameterException(command, "--no-tags and filterTag are mutually exclusive");
         }
         return commands.run(spec, (client, out) -> {
             var parameters = named(topic, subscription);
@@ -174,10 +181,11 @@ public final class SubscriptionCommand implements Runnable {
     @Command(
             name = "delete",
             mixinStandardHelpOptions = true,
-            description = "End a subscription, and delete what it has not pushed yet.")
+            description = "Delete a subscription and the messages that it has not pushed yet.")
     int delete(
-            @Parameters(index = "0", paramLabel = "TOPIC", description = "name of the topic") String topic,
-            @Parameters(index = "1", paramLabel = "SUBSCRIPTION", description = "its name") String subscription) {
+            @Parameters(index = "0", paramLabel = "TOPIC", description = "Topic name") String topic,
+            @Parameters(index = "1", paramLabel = "SUBSCRIPTION", description = "Subscription name")
+                    String subscription) {
         return commands.run(
                 spec,
                 (client, out) ->

@@ -24,7 +24,8 @@ import picocli.CommandLine.Spec;
         description = "List, show, create, limit and delete tenants of a running node.")
 public final class TenantCommand implements Runnable {
     private static final String LIMITS =
-            "maxQps, maxBps, maxQueues, maxTopics, maxSubscriptions, maxConnections, maxLeased, maxDelayed: a number, or none";
+            "Quotas: maxQps, maxBps, maxQueues, maxTopics, maxSubscriptions, maxConnections,"
+                    + " maxLeased, maxDelayed; each takes a number or none";
     private static final AttributeWords WORDS = new AttributeWords(
             "a tenant", Stream.of(Quota.values()).map(Quota::parameter).toList(), List.of());
 
@@ -41,22 +42,26 @@ public final class TenantCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "tenant needs a command: list, show, create, set or delete");
+        throw new ParameterException(
+                spec.commandLine(), "missing subcommand for tenant: list, show, create, set or delete");
     }
 
-    @Command(name = "list", mixinStandardHelpOptions = true, description = "List tenants with what they use.")
+    @Command(name = "list", mixinStandardHelpOptions = true, description = "List tenants and their resource usage.")
     int list(
-            @Parameters(arity = "0..1", paramLabel = "WORD", description = "only tenants whose name contains it")
+            @Parameters(
+                            arity = "0..1",
+                            paramLabel = "WORD",
+                            description = "Show only tenants whose name contains this text")
                     @Nullable
                     String word,
             @Mixin ListOptions list) {
         return list.search(commands, spec, Report.TENANTS, word);
     }
 
-    @Command(name = "show", mixinStandardHelpOptions = true, description = "Show what a tenant uses, and its limits.")
+    @Command(name = "show", mixinStandardHelpOptions = true, description = "Show a tenant's resource usage and limits.")
     int show(
-            @Parameters(paramLabel = "TENANT", description = "its name") String tenant,
-            @Option(names = "--json", description = "as a JSON object") boolean json) {
+            @Parameters(paramLabel = "TENANT", description = "Tenant name") String tenant,
+            @Option(names = "--json", description = "Print a JSON object") boolean json) {
         return commands.run(spec, (client, out) -> {
             for (var row : Listing.TENANTS.all(client, Map.of("tenant", tenant))) {
                 if (!row.text("tenantName").equals(tenant)) {
@@ -74,9 +79,12 @@ public final class TenantCommand implements Runnable {
     @Command(
             name = "create",
             mixinStandardHelpOptions = true,
-            description = "Create a tenant; 'credential add --tenant' gives it a login.")
+            description = "Create a tenant. Use 'credential add --tenant' to create a credential for it.")
     int create(
-            @Parameters(index = "0", paramLabel = "TENANT", description = "small letters, digits and hyphens")
+            @Parameters(
+                            index = "0",
+                            paramLabel = "TENANT",
+                            description = "Tenant name: lowercase letters, digits and hyphens")
                     String tenant,
             @Parameters(index = "1..*", arity = "0..*", paramLabel = "LIMIT=VALUE", description = LIMITS) @Nullable
                     List<String> limits) {
@@ -85,7 +93,7 @@ public final class TenantCommand implements Runnable {
 
     @Command(name = "set", mixinStandardHelpOptions = true, description = "Change limits of a tenant.")
     int set(
-            @Parameters(index = "0", paramLabel = "TENANT", description = "its name") String tenant,
+            @Parameters(index = "0", paramLabel = "TENANT", description = "Tenant name") String tenant,
             @Parameters(index = "1..*", arity = "1..*", paramLabel = "LIMIT=VALUE", description = LIMITS)
                     List<String> limits) {
         return call("SetTenantAttributes", tenant, limits);
@@ -95,7 +103,7 @@ public final class TenantCommand implements Runnable {
             name = "delete",
             mixinStandardHelpOptions = true,
             description = "Delete a tenant that has no credentials, queues, topics or dead letters.")
-    int delete(@Parameters(paramLabel = "TENANT", description = "its name") String tenant) {
+    int delete(@Parameters(paramLabel = "TENANT", description = "Tenant name") String tenant) {
         return call("DeleteTenant", tenant, List.of());
     }
 

@@ -37,15 +37,19 @@ public final class TopicCommand implements Runnable {
 
     @Override
     public void run() {
-        throw new ParameterException(spec.commandLine(), "topic needs a command: list, show, create, set or delete");
+        throw new ParameterException(
+                spec.commandLine(), "missing subcommand for topic: list, show, create, set or delete");
     }
 
     @Command(
             name = "list",
             mixinStandardHelpOptions = true,
-            description = "List topics with their counts; into a pipe, their names alone.")
+            description = "List topics with their counts. If the output is piped, print only their names.")
     int list(
-            @Parameters(arity = "0..1", paramLabel = "WORD", description = "only topics whose name contains it")
+            @Parameters(
+                            arity = "0..1",
+                            paramLabel = "WORD",
+                            description = "Show only topics whose name contains this text")
                     @Nullable
                     String word,
             @Mixin ListOptions list) {
@@ -55,10 +59,11 @@ public final class TopicCommand implements Runnable {
     @Command(
             name = "show",
             mixinStandardHelpOptions = true,
-            description = "Show a topic's attributes, and how many messages a subscriber has not taken yet.")
+            description =
+                    "Show a topic's attributes and the number of messages that a subscriber has not consumed" + " yet.")
     int show(
-            @Parameters(paramLabel = "TOPIC", description = "its name") String topic,
-            @Option(names = "--json", description = "as a JSON object") boolean json) {
+            @Parameters(paramLabel = "TOPIC", description = "Topic name") String topic,
+            @Option(names = "--json", description = "Print a JSON object") boolean json) {
         return commands.run(spec, (client, out) -> {
             var members = client.call("GetTopicAttributes", Map.of("topicName", topic))
                     .join()
@@ -71,16 +76,15 @@ public final class TopicCommand implements Runnable {
         });
     }
 
-    @Command(name = "create", mixinStandardHelpOptions = true, description = "Create a topic and print its id.")
+    @Command(name = "create", mixinStandardHelpOptions = true, description = "Create a topic and print its ID.")
     int create(
-            @Parameters(index = "0", paramLabel = "TOPIC", description = "its name") String topic,
+            @Parameters(index = "0", paramLabel = "TOPIC", description = "Topic name") String topic,
             @Parameters(
                             index = "1..*",
                             arity = "0..*",
                             paramLabel = "NAME=VALUE",
-                            description =
-                                    "maxMsgSize; filterType: what subscriptions filter by, 1 for tags (default), 2 for"
-                                            + " routing keys; trace")
+                            description = "Attributes: maxMsgSize, filterType (subscriptions filter by 1:"
+                                    + " tags, the default, or 2: routing keys), trace")
                     @Nullable
                     List<String> attributes) {
         var parameters = parsed("create", topic, attributes);
@@ -92,14 +96,18 @@ public final class TopicCommand implements Runnable {
 
     @Command(name = "set", mixinStandardHelpOptions = true, description = "Change attributes of a topic.")
     int set(
-            @Parameters(index = "0", paramLabel = "TOPIC", description = "its name") String topic,
-            @Parameters(index = "1..*", arity = "1..*", paramLabel = "NAME=VALUE", description = "maxMsgSize, trace")
+            @Parameters(index = "0", paramLabel = "TOPIC", description = "Topic name") String topic,
+            @Parameters(
+                            index = "1..*",
+                            arity = "1..*",
+                            paramLabel = "NAME=VALUE",
+                            description = "Attributes: maxMsgSize, trace")
                     List<String> attributes) {
         var parameters = parsed("set", topic, attributes);
         if (parameters.containsKey("filterType")) {
             throw new ParameterException(
                     spec.subcommands().getOrDefault("set", spec.commandLine()),
-                    "the filterType of a topic is fixed; allowed: maxMsgSize=VALUE, trace=VALUE");
+                    "the filterType of a topic cannot be changed; allowed: maxMsgSize=VALUE," + " trace=VALUE");
         }
         return commands.run(
                 spec,
@@ -110,7 +118,7 @@ public final class TopicCommand implements Runnable {
             name = "delete",
             mixinStandardHelpOptions = true,
             description = "Delete a topic that has no subscriptions.")
-    int delete(@Parameters(paramLabel = "TOPIC", description = "its name") String topic) {
+    int delete(@Parameters(paramLabel = "TOPIC", description = "Topic name") String topic) {
         return commands.run(
                 spec,
                 (client, out) ->

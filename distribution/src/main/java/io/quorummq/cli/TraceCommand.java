@@ -26,7 +26,8 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "trace",
         mixinStandardHelpOptions = true,
-        description = "Show what became of a message, or of all messages of a queue or topic that has trace=1.")
+        description =
+                "Show the trace events of one message, or of all messages, of a queue or topic that has" + " trace=1.")
 public final class TraceCommand implements Callable<Integer> {
     private static final DateTimeFormatter TIME =
             new DateTimeFormatterBuilder().appendInstant(3).toFormatter(Locale.ROOT);
@@ -38,22 +39,26 @@ public final class TraceCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
-    @Parameters(index = "0", paramLabel = "NAME", description = "of the queue, or with --topic of the topic")
+    @Parameters(index = "0", paramLabel = "NAME", description = "Queue name, or topic name with --topic")
     private String name = "";
 
-    @Parameters(index = "1", arity = "0..1", paramLabel = "ID", description = "msgId or JMSMessageID of one message")
+    @Parameters(
+            index = "1",
+            arity = "0..1",
+            paramLabel = "ID",
+            description = "The msgId or JMSMessageID of a single message")
     private String id = "";
 
-    @Option(names = "--topic", description = "NAME is a topic")
+    @Option(names = "--topic", description = "Treat NAME as a topic")
     private boolean isTopic;
 
     @Option(names = "--from", paramLabel = "TIME", description = PointInTime.FORMS)
     private @Nullable String from;
 
-    @Option(names = "--to", paramLabel = "TIME", description = "the same")
+    @Option(names = "--to", paramLabel = "TIME", description = "End of the time range, in the same formats as --from")
     private @Nullable String to;
 
-    @Option(names = "--json", description = "a JSON object on each line")
+    @Option(names = "--json", description = "Print one JSON object per line")
     private boolean json;
 
     /** With the options that find a node. */
@@ -111,7 +116,7 @@ public final class TraceCommand implements Callable<Integer> {
     private void explain(CmqClient client, long events, long dropped) {
         var err = spec.commandLine().getErr();
         if (dropped > 0) {
-            err.println(dropped + " events of that time could not be recorded: some may be missing here");
+            err.println(dropped + " events in this time range could not be recorded, so the trace may be incomplete");
         }
         if (events == 0) {
             var attributes = client.call(isTopic ? "GetTopicAttributes" : "GetQueueAttributes", named())
@@ -119,8 +124,8 @@ public final class TraceCommand implements Callable<Integer> {
             err.println(
                     attributes.number("trace") == 1
                             ? "no events"
-                            : "no events: the trace is off; 'quorummq %s set %s trace=1' turns it on"
-                                    .formatted(isTopic ? "topic" : "queue", name));
+                            : "no events: tracing is disabled; enable it with 'quorummq %s set %s"
+                                    + " trace=1'".formatted(isTopic ? "topic" : "queue", name));
         }
         err.flush();
     }

@@ -18,7 +18,7 @@ final class Unmatched {
             return "'" + name + "' has no command " + word + meant(wrong) + "; allowed: "
                     + String.join(", ", command.getSubcommands().keySet());
         }
-        return "'" + name + "' does not know what to do with '" + word + "'; a value with blanks needs quotes";
+        return "'" + name + "' got the unexpected argument '" + word + "'; a value that contains spaces must be quoted";
     }
 
     private static String meant(UnmatchedArgumentException wrong) {

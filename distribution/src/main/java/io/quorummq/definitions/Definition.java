@@ -39,7 +39,7 @@ record Definition(Section section, int line, Map<String, Object> members) {
         });
         for (var key : section.keys()) {
             if (!(checked.get(key) instanceof String)) {
-                throw new IllegalArgumentException("a " + section.noun() + " needs a text as its " + key);
+                throw new IllegalArgumentException("a " + section.noun() + " requires a string as its " + key);
             }
         }
         members = Collections.unmodifiableMap(checked);
@@ -69,7 +69,7 @@ record Definition(Section section, int line, Map<String, Object> members) {
 
     private static Object checked(String name, @Nullable Object value) {
         if (value == null || "".equals(value)) {
-            throw new IllegalArgumentException(name + " has no value: give one, or leave the member out");
+            throw new IllegalArgumentException(name + " has no value: specify one, or omit the member");
         }
         if (FLAGS.contains(name)) {
             return switch (value.toString()) {
@@ -83,7 +83,7 @@ record Definition(Section section, int line, Map<String, Object> members) {
                     && items.stream().allMatch(item -> item instanceof String text && !text.isEmpty())) {
                 return value;
             }
-            throw new IllegalArgumentException(name + "=" + value + ", allowed: a list of texts");
+            throw new IllegalArgumentException(name + "=" + value + ", allowed: a list of strings");
         }
         if (value instanceof String
                 || value instanceof Long
@@ -92,7 +92,7 @@ record Definition(Section section, int line, Map<String, Object> members) {
             return value;
         }
         // without the value, which may be a key
-        throw new IllegalArgumentException(name + " is neither a text nor a whole number");
+        throw new IllegalArgumentException(name + " must be a string or an integer");
     }
 
     /** Tells it from the others of its section. */
@@ -145,8 +145,8 @@ record Definition(Section section, int line, Map<String, Object> members) {
     /** Refuses to differ from what is there in a member that cannot change. */
     void requireSame(String member, Definition present) {
         if (has(member) && !text(member).equals(present.text(member))) {
-            throw new IllegalArgumentException(member + "=" + members.get(member) + ", but it exists with "
-                    + present.members.getOrDefault(member, NONE) + ", which cannot be changed");
+            throw new IllegalArgumentException(member + "=" + members.get(member) + ", but the existing value is "
+                    + present.members.getOrDefault(member, NONE) + " and cannot be changed");
         }
     }
 

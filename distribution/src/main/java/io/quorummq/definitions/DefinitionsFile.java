@@ -67,7 +67,7 @@ public final class DefinitionsFile {
         } catch (JsonProcessingException e) {
             // a word without quotes may be a key
             var why = e.getOriginalMessage()
-                    .replaceFirst("^(Unrecognized|Non-standard) token .*", "a word without quotes")
+                    .replaceFirst("^(Unrecognized|Non-standard) token .*", "unquoted text")
                     .replaceFirst(" \\([^(]*\\[Source: .*", "");
             file.faults.add(e.getLocation() == null ? 1 : e.getLocation().getLineNr(), why);
         }
@@ -79,7 +79,7 @@ public final class DefinitionsFile {
         require(
                 json.nextToken() == JsonToken.START_OBJECT,
                 json,
-                "not a JSON object, as 'quorummq definitions export' writes one");
+                "expected a JSON object as written by 'quorummq definitions export'");
         var hasFormat = false;
         for (var name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
             json.nextToken();
@@ -87,14 +87,14 @@ public final class DefinitionsFile {
                 require(
                         json.getText().matches(FORMAT + "(\\.0)?"),
                         json,
-                        "format=" + json.getText() + ", this version reads: " + FORMAT);
+                        "format=" + json.getText() + " is not supported; this version reads format " + FORMAT);
                 hasFormat = true;
             } else {
                 readSection(name, json);
             }
         }
         require(hasFormat, json, "\"format\": " + FORMAT + " is missing");
-        require(json.nextToken() == null, json, "something follows the JSON object");
+        require(json.nextToken() == null, json, "unexpected content after the JSON object");
     }
 
     private void readSection(String name, JsonParser json) throws IOException {
@@ -104,7 +104,7 @@ public final class DefinitionsFile {
         if (section.isEmpty()) {
             faults.add(
                     json.currentTokenLocation().getLineNr(),
-                    "no member '" + name + "'; allowed: format, queues, topics, subscriptions, users");
+                    "unknown member '" + name + "'; allowed: format, queues, topics, subscriptions, users");
             json.skipChildren();
             return;
         }
@@ -115,7 +115,7 @@ public final class DefinitionsFile {
             try {
                 definitions
                         .put(new Definition(section.get(), line, Json.object(json)))
-                        .ifPresent(first -> faults.add(line, first + " is in line " + first.line() + " already"));
+                        .ifPresent(first -> faults.add(line, first + " is already defined on line " + first.line()));
             } catch (IllegalArgumentException e) {
                 faults.add(line, e.getMessage());
             }

@@ -80,7 +80,7 @@ public final class Import {
     Definition after(Section section, String name) {
         return after.find(section, name)
                 .orElseThrow(() -> new IllegalArgumentException(
-                        "neither the file nor the cluster has the " + section.noun() + " " + name));
+                        section.noun() + " " + name + " exists neither in the file nor in the cluster"));
     }
 
     void add(Turn turn, String text, Runnable make) {

@@ -32,8 +32,8 @@ record QueueImport(Import plan, CmqClient client, boolean mayCostMessages) {
         if (name.length() > NAME_LENGTH_MAX
                 || name.contains("::")
                 || InternalQueues.of(SimpleString.of(name)).isPresent()) {
-            throw new IllegalArgumentException("allowed: names of up to " + NAME_LENGTH_MAX
-                    + " characters without ::, and none of the broker's own");
+            throw new IllegalArgumentException("invalid name: it must have at most " + NAME_LENGTH_MAX
+                    + " characters, must not contain ::, and must not be one of the broker's internal names");
         }
     }
 
@@ -45,7 +45,7 @@ record QueueImport(Import plan, CmqClient client, boolean mayCostMessages) {
                 || !whole.text("address").equals(queue.name())
                 || whole.has("lastValueKey")) {
             throw new IllegalArgumentException(
-                    "this needs a plain queue with a name that CMQ allows, and " + queue.name() + " is none");
+                    "this requires a plain queue with a valid CMQ name, which " + queue.name() + " is not");
         }
     }
 
@@ -132,9 +132,9 @@ record QueueImport(Import plan, CmqClient client, boolean mayCostMessages) {
         if (tooOld == 0) {
             return "";
         }
-        var cost = "at least " + tooOld + " of its messages would leave it at once for their age";
+        var cost = "at least " + tooOld + " of its messages would expire immediately";
         if (!mayCostMessages) {
-            throw new IllegalArgumentException(cost + "; --yes allows that");
+            throw new IllegalArgumentException(cost + "; use --yes to allow this");
         }
         return " (" + cost + ")";
     }

@@ -26,7 +26,8 @@ record SubscriptionImport(Import plan) {
                 && !subscription.has(KEY)
                 && present.filter(found -> found.is(SIGNED)).isEmpty()) {
             throw new IllegalArgumentException(
-                    "no export has the key that it signs with: add its \"signatureKey\", or say \"signed\": false");
+                    "signature keys are never exported: add the subscription's \"signatureKey\", or"
+                            + " set \"signed\": false");
         }
         if (present.isEmpty()) {
             plan.call(Turn.SUBSCRIPTIONS, "create " + subscription, "Subscribe", subscription.parameters());
@@ -66,7 +67,8 @@ record SubscriptionImport(Import plan) {
                                 && other.name().equalsIgnoreCase(name))
                         .count()
                 > 1) {
-            throw new IllegalArgumentException("another one differs from it in letter case alone");
+            throw new IllegalArgumentException(
+                    "the name of another subscription differs from this one only in letter case");
         }
         var needsKeys = TopicImport.hasRoutingKeys(
                 plan.after(Section.TOPICS, params.topicName().value()));
@@ -76,8 +78,8 @@ record SubscriptionImport(Import plan) {
         if (needsKeys != hasKeys) {
             throw new IllegalArgumentException(
                     needsKeys
-                            ? "it needs a bindingKey, since its topic has filterType 2"
-                            : "a bindingKey needs a topic of filterType 2");
+                            ? "a bindingKey is required because the topic has filterType 2"
+                            : "a bindingKey requires a topic with filterType 2");
         }
         var target = TargetParams.target(params);
         var queue = target instanceof Target.OfHttp http

@@ -48,7 +48,7 @@ record TopicImport(Import plan) {
     private static void check(Definition topic) {
         QueueImport.checkName(topic.name());
         if (DEFAULTS.keySet().stream().anyMatch(topic::has) && !TopicName.isValid(topic.name())) {
-            throw new IllegalArgumentException("only a topic with a name that CMQ allows has attributes");
+            throw new IllegalArgumentException("only a topic with a valid CMQ name can have attributes");
         }
         var params = new Params(topic.parameters());
         params.within(FILTER_TYPE, FilterType.TAGS.number(), FilterType.ROUTING_KEY.number());

@@ -56,7 +56,7 @@ final class UserImport {
                     null, false, found.withKey(wanted.secretKey()).secretKey());
             plan.add(
                     Turn.RIGHTS,
-                    "set " + user + " secretKey (the one before stays valid)",
+                    "set " + user + " secretKey (the previous key stays valid)",
                     () -> users.change(user.name(), change));
         }
         if (user.has("roles") && !rolesOf(found).equals(rolesOf(wanted)) && storesRoles(wanted)) {

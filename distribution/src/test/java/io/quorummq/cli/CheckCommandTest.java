@@ -86,7 +86,7 @@ final class CheckCommandTest {
         assertThat(out.toString())
                 .contains(
                         "line 12: <journal-type>",
-                        "without HORNETQ",
+                        "ignore HORNETQ",
                         "login.config line 6: GuestLoginModule",
                         "create --from")
                 .doesNotContain("LDAP");
@@ -151,7 +151,7 @@ final class CheckCommandTest {
                         line -> assertThat(line).contains("artemis-users.properties line 1"),
                         line -> assertThat(line).contains("cluster.properties"),
                         line -> assertThat(line).contains("etc/credential"),
-                        line -> assertThat(line).isEqualTo("5 faults in " + home));
+                        line -> assertThat(line).isEqualTo("5 errors in " + home));
         assertThat(contents(home)).isEqualTo(before);
     }
 

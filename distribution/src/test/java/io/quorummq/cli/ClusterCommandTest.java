@@ -154,7 +154,7 @@ final class ClusterCommandTest {
         assertThat(err.toString().lines())
                 .singleElement()
                 .asString()
-                .startsWith("quorummq: no node of the cluster answers: n1 (127.0.0.1:7400)");
+                .startsWith("quorummq: no node of the cluster responded: n1 (127.0.0.1:7400)");
     }
 
     @Test
@@ -185,7 +185,7 @@ final class ClusterCommandTest {
     @Test
     void aNodeThatIsThereIsNotAdded() {
         assertThat(run("cluster", "add", "n2=127.0.0.1:7409")).isEqualTo(2);
-        assertThat(err.toString()).contains("there is a node n2 already", "quorummq cluster replace n2");
+        assertThat(err.toString()).contains("node n2 already exists", "quorummq cluster replace n2");
         assertThat(nodes.requests()).isEmpty();
     }
 
@@ -216,7 +216,7 @@ final class ClusterCommandTest {
         assertThat(out.toString().lines())
                 .containsSubsequence(
                         "Admitted n2 as member " + NEW,
-                        "n2: waits to be started",
+                        "n2: waiting for the node to be started",
                         "n2: fetches a snapshot",
                         "n2: catches up, 5,000 entries behind",
                         "n2 has caught up");
@@ -232,7 +232,7 @@ final class ClusterCommandTest {
         assertThat(run("cluster", "replace", "n2", "--node", "127.0.0.1:7501", "--timeout", "3"))
                 .isEqualTo(1);
 
-        assertThat(err.toString()).contains("n2 has not caught up in 3 s; it goes on");
+        assertThat(err.toString()).contains("n2 has not caught up within 3 s", "continues in the background");
         assertThat(ClusterConfiguration.read(home.cluster()).address("n2").port())
                 .isEqualTo(7501);
     }
@@ -339,7 +339,7 @@ final class ClusterCommandTest {
     void aThirdKeyIsRefusedUntilTheOldestIsRemoved() {
         assertThat(run("credential", "set", "AKIDseed", "--secret-key=second")).isZero();
         assertThat(run("credential", "set", "AKIDseed", "--new-key")).isEqualTo(2);
-        assertThat(err.toString()).contains("has two keys already");
+        assertThat(err.toString()).contains("already has two keys");
 
         assertThat(run("credential", "set", "AKIDseed", "--remove-older-key", "--secret-key=third"))
                 .isZero();

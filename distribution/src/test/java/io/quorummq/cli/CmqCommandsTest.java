@@ -202,7 +202,7 @@ class CmqCommandsTest {
             consent = Optional.of(false);
             assertThat(run(server, ENVIRONMENT, "", "queue", "set", "q", "msgRetentionSeconds=60"))
                     .isEqualTo(1);
-            assertThat(asked).containsExactly("this deletes 12 messages of queue q at once; go on?");
+            assertThat(asked).containsExactly("this change immediately deletes 12 messages of queue q; continue?");
             assertThat(server.calls()).extracting(call -> call.get("Action")).containsExactly("PreviewQueueAttributes");
 
             consent = Optional.of(true);
@@ -225,7 +225,8 @@ class CmqCommandsTest {
             assertThat(run(server, ENVIRONMENT, "", "queue", "set", "q", "maxTimeToLive=300"))
                     .isZero();
             assertThat(err.toString())
-                    .isEqualTo("this moves at least 10000 messages of queue q to its dead-letter queue at once\n");
+                    .isEqualTo(
+                            "this change immediately moves at least 10000 messages of queue q to its dead-letter queue\n");
         }
         try (var server = new CmqServerDouble(call -> "SetQueueAttributes".equals(call.get("Action"))
                 ? OK + "}"
@@ -300,7 +301,7 @@ class CmqCommandsTest {
         try (var server = CmqServerDouble.answering(answer)) {
             run(server, ENVIRONMENT, "", "receive", "letters");
             assertThat(out.toString()).isEqualTo("poison\n");
-            assertThat(err.toString()).isEqualTo("dead letter of queue orders: received 5 times\n");
+            assertThat(err.toString()).isEqualTo("dead letter from queue orders: received 5 times\n");
 
             run(server, ENVIRONMENT, "", "receive", "letters", "--json");
             assertThat(out.toString())
@@ -316,7 +317,7 @@ class CmqCommandsTest {
 
             assertThat(code).isEqualTo(1);
             assertThat(err.toString().lines())
-                    .containsExactly("GetQueueAttributes refused: code 4440, (10100)queue is not existed, or deleted,"
+                    .containsExactly("GetQueueAttributes rejected: code 4440, (10100)queue is not existed, or deleted,"
                             + " requestId 5");
             assertThat(out.toString()).isEmpty();
         }

@@ -130,19 +130,19 @@ final class DefinitionsTest {
         queues | {'queueName':'a','visibilityTimeout':0}            | allowed: 1 to 43200
         queues | {'queueName':'a','visibilityTimeout':null}         | has no value
         queues | {'queueName':'a','trace':1,'trace':0}              | Duplicate
-        queues | {'queueName':'a.b','visibilityTimeout':5}          | a name that CMQ allows
-        queues | {'queueName':'a','filter':'n = = 1'}               | a selector as in JMS
-        queues | {'queueName':'quorummq.delay.1'}                   | the broker's own
-        queues | {'queueName':'a'},{'queueName':'a'}                | in line 2 already
+        queues | {'queueName':'a.b','visibilityTimeout':5}          | a valid CMQ name
+        queues | {'queueName':'a','filter':'n = = 1'}               | a JMS selector
+        queues | {'queueName':'quorummq.delay.1'}                   | the broker's internal names
+        queues | {'queueName':'a'},{'queueName':'a'}                | already defined on line 2
         queues | {'queueName':'DLQ','exclusive':true}               | cannot be changed
-        queues | {'queueName':'a','deadLetterPolicy':{'deadLetterQueue':'b','policy':0,'maxReceiveCount':1}} | has the queue b
+        queues | {'queueName':'a','deadLetterPolicy':{'deadLetterQueue':'b','policy':0,'maxReceiveCount':1}} | queue b exists neither
         queues | {'queueName':'a','deadLetterPolicy':{'deadLetterQueue':'a','policy':0,'maxReceiveCount':1}} | nest
-        subscriptions | {'topicName':'good','subscriptionName':'s','protocol':'queue','endpoint':'b'} | has the queue b
+        subscriptions | {'topicName':'good','subscriptionName':'s','protocol':'queue','endpoint':'b'} | queue b exists neither
         subscriptions | {'topicName':'good','subscriptionName':'s','protocol':'queue','endpoint':'DLQ','bindingKey':['a']} | filterType 2
         users  | {'secretId':'few','roles':['shop']}                | security-settings
         users  | {'secretId':'a b'}                                 | is not allowed
-        users  | {'secretId':'a','secretKey':unquotedKey}           | a word without quotes
-        queus  | {}                                                 | no member 'queus'
+        users  | {'secretId':'a','secretKey':unquotedKey}           | unquoted text
+        queus  | {}                                                 | unknown member 'queus'
         """)
     void oneFaultIsNamedWithItsLineAndNothingChanges(String section, String entries, String told) {
         var outcome = importing(shell, "'topics':[{'topicName':'good'}],\n'" + section + "':[" + entries + "]")

@@ -77,7 +77,7 @@ final class MigrationCheckTest {
 
         assertThat(old.check(Errors.USAGE))
                 .containsPattern("fault: .*broker.xml line 2: acceptor 'a': .*" + Pattern.quote(expected))
-                .contains("1 fault in")
+                .contains("1 error in")
                 .doesNotContain("Secret");
     }
 
@@ -91,7 +91,7 @@ final class MigrationCheckTest {
         assertThat(old.check(0).lines())
                 .satisfiesExactly(
                         line -> assertThat(line).startsWith("passed over: ").contains("line 2", "sslAutoReload"),
-                        line -> assertThat(line).startsWith("No faults"));
+                        line -> assertThat(line).startsWith("No errors"));
     }
 
     @Test
@@ -106,7 +106,7 @@ final class MigrationCheckTest {
                         "line 2: connector 'c': unknown TLS option sslEnable",
                         "line 3: amqp-connection 'm': sslEnabled is 'on'",
                         "line 5: unknown permission type 'Send' grants nothing; allowed: send,",
-                        "3 faults");
+                        "3 errors");
     }
 
     @ParameterizedTest(name = "{0}")
@@ -116,18 +116,18 @@ final class MigrationCheckTest {
             securityRole."#".amq.consume=true                   | fault       | no such setting
             clusterPasword=topSecret                            | fault       | no such setting
             clusterPassword=ENC(xyz)                            | fault       | cannot be decoded
-            securityEnabled=false                               | fault       | every client has to log in: remove the line
-            storeConfiguration=DATABASE                         | fault       | the nodes keep all messages themselves
+            securityEnabled=false                               | fault       | every client must authenticate; remove the line
+            storeConfiguration=DATABASE                         | fault       | each node stores all messages
             acceptorConfigurations.a.params.sslenabled=true     | fault       | did you mean sslEnabled?
             acceptorConfigurations.a.extraParams.sslEnabled=true | fault      | has no effect in this place
             acceptorConfigurations.a.params.port=amqp           | fault       | 'amqp' is not a port
-            acceptorConfigurations.a.params.protocols=MQTT5     | fault       | protocol MQTT5 is not here
+            acceptorConfigurations.a.params.protocols=MQTT5     | fault       | protocol MQTT5 is not available
             acceptorConfigurations.b.params.port=5673           | fault       | factoryClassName is missing
             addressSettings.a.maxDeliveryAttempts="5"           | warning     | the quotes are part of the value
-            persistenceEnabled=false                            | passed over | on the disks of a majority
+            persistenceEnabled=false                            | passed over | synced to disk on a majority
             journalBufferTimeout_NIO=100                        | passed over | replicated log
-            HAPolicyConfiguration=SHARED_STORE_PRIMARY          | passed over | replicate and take over
-            clusterConfigurations.c.connectorName=x             | passed over | one node serves at a time
+            HAPolicyConfiguration=SHARED_STORE_PRIMARY          | passed over | replication and failover are built in
+            clusterConfigurations.c.connectorName=x             | passed over | only the leader serves clients
             """)
     void aPropertyThatHasNoEffectIsReportedWithItsLine(String property, String label, String expected) {
         old.with("etc/broker.properties", "name=first\n" + property + "\naddressSettings.\"#\".maxSizeBytes=10M\n");
@@ -274,7 +274,7 @@ final class MigrationCheckTest {
                         "line 1: user admin was imported and can log in",
                         "credential remove admin",
                         "line 2: user app was imported with role boss",
-                        "2 faults");
+                        "2 errors");
     }
 
     @Test
@@ -288,7 +288,7 @@ final class MigrationCheckTest {
                         "real-roles.properties line 1: has no effect, because line 3",
                         "line 2: role readers lists members that are not users: App",
                         "line 4: role writers is granted to members that Artemis did not recognize",
-                        "the imported users may do everything: app");
+                        "the imported users have unrestricted access: app");
         assertThat(credentialsOf(old).get(0).roles()).containsExactly("writers");
     }
 
@@ -319,7 +319,7 @@ final class MigrationCheckTest {
 
         assertThat(old.migrateTo(created)).contains("warning: " + keyStore + " is outside the new instance");
 
-        assertThat(created.check(0)).startsWith("No faults");
+        assertThat(created.check(0)).startsWith("No errors");
         assertThat(created.directory().resolve("conf/real-users.properties")).exists();
         assertThat(usersOf(created)).containsExactly("app");
     }
@@ -363,7 +363,11 @@ final class MigrationCheckTest {
         old.check(0);
 
         assertThat(old.migrateTo(created))
-                .contains("fault: " + created.directory(), "no readable key store tls/s.p12", "Fix the faults");
+                .contains(
+                        "fault: " + created.directory(),
+                        "key store tls/s.p12",
+                        "does not exist or is not readable",
+                        "Fix the errors");
     }
 
     private static ArtemisFixture withUsers(ArtemisFixture instance) {

@@ -56,7 +56,7 @@ final class MissingNodeTest {
                 .singleElement()
                 .asString()
                 .contains("http://127.0.0.1:1:")
-                .endsWith("no node runs in " + home.directory() + "; to start it: " + home.launcher() + " run");
+                .endsWith("no node is running in " + home.directory() + "; to start it: " + home.launcher() + " run");
 
         Files.writeString(home.cmqEndpoint(), "http://127.0.0.1:2");
         assertThat(list(home)).isEqualTo(1);
@@ -76,7 +76,7 @@ final class MissingNodeTest {
     @Test
     void whoeverIsAtTheUsualPortIsNotAskedForAHomeWhosePortIsChosenAtEachStart() {
         assertThat(list(home(0))).isEqualTo(1);
-        assertThat(err.toString()).contains("no node runs in ").doesNotContain("8080");
+        assertThat(err.toString()).contains("no node is running in ").doesNotContain("8080");
     }
 
     private int list(Home home) {

@@ -136,7 +136,7 @@ final class QueueWorkTest {
         var id = shell.rows("queue browse from").get(0).text("msgId");
 
         assertThat(shell.out("queue move from to --id " + id)).isEqualTo("1 moved, 0 stayed");
-        assertThat(shell.ended(1, "queue move from to --id " + id).err()).contains("not found");
+        assertThat(shell.ended(1, "queue move from to --id " + id).err()).contains("could not be found");
         assertThat(shell.out("queue move from to --max 2 --json")).contains("\"moved\":2");
         assertThat(shell.out("queue purge from --selector", "n = 4")).isEqualTo("1 deleted, 0 stayed");
         shell.ended(2, "queue purge from --selector", "");
@@ -186,7 +186,7 @@ final class QueueWorkTest {
                         "queue cancel", shell.rows("queue moves slow").get(0).text("moveId")))
                 .ended(1, "queue move slow slow-to --rate 1");
 
-        assertThat(outcome.err()).contains("was cancelled");
+        assertThat(outcome.err()).contains("was canceled");
         assertThat(shell.out("queue moves slow")).contains("cancelled");
     }
 
@@ -200,7 +200,7 @@ final class QueueWorkTest {
                 .ended(1, "queue move broken broken-to --rate 1");
         shell.out("queue move broken broken-to");
 
-        assertThat(outcome.err()).contains("ended with its leader", "repeat the command");
+        assertThat(outcome.err()).contains("interrupted by a leader change", "repeat the command");
         await().atMost(PATIENCE)
                 .untilAsserted(
                         () -> assertThat(bodies("broken-to")).hasSize(300).doesNotHaveDuplicates());

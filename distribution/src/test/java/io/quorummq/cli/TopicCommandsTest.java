@@ -86,13 +86,13 @@ final class TopicCommandsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-        topic                                        | topic needs a command: list, show, create, set or delete
-        topic set news filterType=1                  | the filterType of a topic is fixed
+        topic                                        | missing subcommand for topic: list, show, create, set or delete
+        topic set news filterType=1                  | the filterType of a topic cannot be changed
         topic set news                               | Missing required parameter: 'NAME=VALUE'
         topic create news maxMsgHeapNum=1            | a topic has no attribute 'maxMsgHeapNum'; allowed: maxMsgSize, filterType
-        subscription                                 | subscription needs a command: list, show, create, set or delete
+        subscription                                 | missing subcommand for subscription: list, show, create, set or delete
         subscription set news s                      | Missing required parameter: 'NAME=VALUE'
-        subscription set news s --no-tags filterTag=a | --no-tags and filterTag exclude each other
+        subscription set news s --no-tags filterTag=a | --no-tags and filterTag are mutually exclusive
         subscription create news s q notifyStrategy=a notifyStrategy=b | notifyStrategy is given twice
         """)
     void wrongUsageIsToldAndNothingIsAsked(String words, String told) {

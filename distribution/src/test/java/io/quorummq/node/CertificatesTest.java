@@ -87,7 +87,9 @@ final class CertificatesTest {
 
         assertThat(renew()).isEqualTo(1);
 
-        assertThat(err.toString()).contains("n2 keeps its certificate").doesNotContain("n1 keeps");
+        assertThat(err.toString())
+                .contains("failed to renew the certificate of n2")
+                .doesNotContain("certificate of n1");
         assertThat(daysLeft(homes.get(0))).isEqualTo(730);
         assertThat(daysLeft(homes.get(1))).isEqualTo(30);
     }
@@ -112,7 +114,7 @@ final class CertificatesTest {
         var renewed = Files.createDirectory(tls.resolve("renewed"));
         Files.move(tls.resolve(TlsFiles.CERTIFICATE), renewed.resolve(TlsFiles.CERTIFICATE));
         Files.write(tls.resolve(TlsFiles.CERTIFICATE), old);
-        assertThatThrownBy(() -> daysLeft(homes.get(0))).hasMessageContaining("the key is not that of the certificate");
+        assertThatThrownBy(() -> daysLeft(homes.get(0))).hasMessageContaining("the key does not match the certificate");
 
         Certificates.finish(tls);
 

@@ -150,7 +150,7 @@ final class OpenWireTest {
 
             assertThatThrownBy(() -> session.unsubscribe("orders"))
                     .isInstanceOf(JMSException.class)
-                    .hasMessageContaining("shop.orders is a queue and no subscription");
+                    .hasMessageContaining("shop.orders is a queue, not a subscription");
 
             assertThat(drain(session.createConsumer(queue))).containsExactly("order");
         }

@@ -231,15 +231,15 @@ final class ManagementTest {
     @CsvSource(delimiter = '|', textBlock = """
     PurgeQueue queueName=dlq                               | (10100)
     DescribeQueues sort=size                               | allowed: name, messages
-    BrowseMessages queueName=DLQ selector=a=               | a selector as in JMS
-    DiscardMessages queueName=DLQ msgId.1=                 | the number of a message
+    BrowseMessages queueName=DLQ selector=a=               | a JMS selector
+    DiscardMessages queueName=DLQ msgId.1=                 | a numeric message ID
     MoveMessages queueName=DLQ rate=0                      | 1 to 100000
-    MoveMessages queueName=DLQ targetQueue=DLQ             | another queue
+    MoveMessages queueName=DLQ targetQueue=DLQ             | other than queueName
     MoveMessages queueName=DLQ targetQueue=nowhere         | targetQueue=nowhere
     CancelMove moveId=1                                    | DescribeMoves
     RemoveQueue queueName=DLQ                              | dead-letter-address
-    DeclareQueue queueName=quorummq.delay.1                | the broker's own
-    DeclareQueue queueName=DLQ kind=subscription address=t | something else
+    DeclareQueue queueName=quorummq.delay.1                | reserved by the broker
+    DeclareQueue queueName=DLQ kind=subscription address=t | already in use at address
     """)
     void whatIsWrongIsNamed(String request, String refusal) {
         assertThatThrownBy(() -> call(request)).hasMessageContaining(refusal);

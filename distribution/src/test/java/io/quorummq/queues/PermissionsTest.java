@@ -207,7 +207,7 @@ final class PermissionsTest {
                 .singleElement()
                 .asString()
                 .startsWith("WARN Operation of \"AKID" + who + "\" from 127.0.0.1:")
-                .endsWith("refused: no role of it has the permission consume on other");
+                .endsWith("refused: the user lacks permission consume on address other");
     }
 
     @ParameterizedTest
@@ -553,8 +553,8 @@ final class PermissionsTest {
         assertThat(call("auditor", "ClearQueue queueName=orders")).isEqualTo("4000 10461");
 
         assertThat(log.lines())
-                .containsExactly("WARN Operation of \"AKIDauditor\" from a CMQ client refused: no role of it has the"
-                        + " permission consume on orders");
+                .containsExactly("WARN Operation of \"AKIDauditor\" from a CMQ client refused: the user lacks"
+                        + " permission consume on address orders");
     }
 
     @Test
@@ -562,7 +562,7 @@ final class PermissionsTest {
     void mqttClientsAreRefused() throws IOException {
         assertThat(subscribe("AKIDreader", "news/today")).isEqualTo(0);
         assertThat(subscribe("AKIDreader", "news/secret")).isEqualTo(0x80);
-        assertThat(log.lines()).singleElement().asString().contains("consume on news.secret");
+        assertThat(log.lines()).singleElement().asString().contains("consume on address news.secret");
     }
 
     /** Answers SUBSCRIBE's return code. */

@@ -82,7 +82,7 @@ final class TenantManagementTest extends OnSharedNode {
     void aTenantTakesNoAddressOverAndGoesOnlyWhenEmpty() {
         shared.user("default", "").call("DeclareQueue queueName=EU.sales");
         assertThat(shared.refusalOf("tenant create eu")).contains("EU.sales");
-        assertThat(shared.refusalOf("tenant create activemq")).contains("none of");
+        assertThat(shared.refusalOf("tenant create activemq")).contains("any name except");
         assertThat(shared.refusalOf("credential add --tenant nobody")).contains("there is no tenant nobody");
         var user = shared.tenant("");
         user.call("CreateQueue queueName=q");

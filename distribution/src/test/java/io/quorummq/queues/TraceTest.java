@@ -232,11 +232,11 @@ final class TraceTest {
     @CsvSource(delimiter = '|', textBlock = """
     QueryMessageTrace msgId=1                               | queueName
     QueryMessageTrace queueName=nowhere                     | (10100)
-    QueryMessageTrace queueName=DLQ topicName=news          | either this or queueName
+    QueryMessageTrace queueName=DLQ topicName=news          | either this parameter or queueName
     QueryMessageTrace queueName=DLQ limit=1001              | 1 to 1000
     QueryMessageTrace queueName=DLQ startTime=9 endTime=8   | endTime
     QueryMessageTrace queueName=DLQ startTime=1798160000000 | startTime
-    QueryMessageTrace queueName=DLQ cursor=next             | the nextCursor of an answer
+    QueryMessageTrace queueName=DLQ cursor=next             | the nextCursor of a previous response
     SetQueueAttributes queueName=DLQ trace=yes              | 1 or true, 0 or false
     """)
     void whatIsWrongIsNamed(String request, String refusal) {

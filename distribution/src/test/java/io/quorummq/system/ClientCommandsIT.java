@@ -42,7 +42,7 @@ final class ClientCommandsIT {
                                 .toArray(String[]::new))
                         .exitCode())
                 .isZero();
-        assertThat(launcher.run("queue", "list").err()).contains("no node runs");
+        assertThat(launcher.run("queue", "list").err()).contains("no node is running");
 
         try (var node = RunningNode.start(launcher, directory, ports)) {
             for (var command : COMMANDS.lines().toList()) {

@@ -160,6 +160,6 @@ final class ClockIT {
         assertThat(status.warnings())
                 .anyMatch(warning -> warning.startsWith("the clock of " + wrong.label() + " is 3"));
         assertThat(Files.readString(wrong.home().resolve("log").resolve("quorummq.log")))
-                .contains("see to its time synchronisation", "handing the leadership over");
+                .contains("time synchronization", "transferring leadership to that node");
     }
 }

@@ -92,7 +92,7 @@ final class ConsoleIT {
     @Order(1)
     void everyScreenShowsWhatTheClusterHas() throws Exception {
         open(follower()).sees("Log in").screenshot("login");
-        browser.press("operator", Keys.TAB, "wrong", Keys.ENTER).sees("The user or the key is wrong.");
+        browser.press("operator", Keys.TAB, "wrong", Keys.ENTER).sees("Invalid user name or key.");
         assertThat(logs()).contains("Console login of \"operator\" from 127.0.0.1 refused", "console    http://");
 
         logIn(follower(), OPERATOR).sees(leader().label() + " leader", "free of", "7 dead letters");

@@ -99,7 +99,7 @@ class DiskFullIT {
 
                 assertThat(sender).succeedsWithin(Duration.ofSeconds(30)).isNotNull();
                 await().atMost(Duration.ofSeconds(30))
-                        .until(() -> node.said().contains("takes no part until there is room"));
+                        .until(() -> node.said().contains("stops participating in the cluster"));
                 assertThat(node.isAlive()).isTrue();
                 node.disk().makeRoom();
                 await().atMost(Duration.ofSeconds(40)).ignoreExceptions().until(() -> {

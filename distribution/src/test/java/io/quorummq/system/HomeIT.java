@@ -109,7 +109,7 @@ final class HomeIT {
         "run --cmq-port many, --cmq-port",
         "run --port-offset 65000, --port-offset 65000",
         "nothing, nothing",
-        "credential list, no home of a node"
+        "credential list, no instance directory"
     })
     void wrongUsageIsOneClearLine(String words, String named) throws Exception {
         var outcome = Launcher.assembled(directory).run(words.split(" "));
@@ -130,7 +130,7 @@ final class HomeIT {
         var outcome = launcher.run("demo", "--nodes", Integer.toString(nodes));
 
         assertThat(outcome.exitCode()).as(outcome.out() + outcome.err()).isZero();
-        assertThat(outcome.out()).contains("steps came out right").doesNotContain("FAILED");
+        assertThat(outcome.out()).contains("steps passed").doesNotContain("FAILED");
         assertThat(outcome.err()).isEmpty();
         try (var left = Files.list(temporary)) {
             assertThat(left).isEmpty();
@@ -157,6 +157,6 @@ final class HomeIT {
         var created = Launcher.assembled(scratch).run("create", "two", "--nodes", "2");
 
         assertThat(created.exitCode()).isZero();
-        assertThat(created.err()).contains("warning", "the loss of none", "make 3");
+        assertThat(created.err()).contains("warning", "no node failure", "use 3 nodes");
     }
 }

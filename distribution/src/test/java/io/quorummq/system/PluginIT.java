@@ -50,7 +50,7 @@ class PluginIT {
             assertThat(Launcher.assembled(directory)
                             .run("check", node.home().toString())
                             .out())
-                    .contains("No faults");
+                    .contains("No errors");
             node.start();
             try (var cmq = node.cmq()) {
                 cmq.createQueue("orders", Map.of()).get(10, TimeUnit.SECONDS);

@@ -120,9 +120,10 @@ final class RunIT {
     void aPortThatIsOpenToTheNetworkWithoutTlsIsWarnedOfOnce(@TempDir Path other) throws Exception {
         var open = other.resolve("home").toString();
         try (var exposed = RunningNode.start(launcher, other, "--home", open, "-Dquorummq.host=0.0.0.0")) {
-            assertThat(exposed.out() + exposed.err()).containsOnlyOnce("Passwords can be read on the network");
+            assertThat(exposed.out() + exposed.err())
+                    .containsOnlyOnce("Passwords are sent over the network in plaintext");
         }
-        assertThat(node.out() + node.err()).doesNotContain("Passwords can be read");
+        assertThat(node.out() + node.err()).doesNotContain("Passwords are sent");
     }
 
     @Test

@@ -47,7 +47,7 @@ final class UpgradeIT {
     private static final int DELAY_SECONDS_MAX = 8;
 
     /** A node that is gone and a leader that is not there yet refuse nobody: clients come again, and are served. */
-    private static final Pattern REFUSAL = Pattern.compile("refused: code (?!6000.*leader)"
+    private static final Pattern REFUSAL = Pattern.compile("rejected: code (?!6000.*leader)"
             + "|JMSSecurityException|InvalidDestinationException|ResourceAllocationException"
             + "|amqp:(unauthorized-access|not-allowed|not-found|not-implemented|decode-error|resource-limit-exceeded)");
 

@@ -18,7 +18,7 @@ public record CmqDelay(int seconds) {
     /** Refuses with {@link IllegalArgumentException} a delay that is negative or longer than that. */
     public CmqDelay {
         if (seconds < 0 || seconds > SECONDS_MAX) {
-            throw new IllegalArgumentException("delaySeconds=" + seconds + " is not within 0 and " + SECONDS_MAX);
+            throw new IllegalArgumentException("delaySeconds=" + seconds + " must be between 0 and " + SECONDS_MAX);
         }
     }
 

@@ -24,12 +24,13 @@ public record CmqTags(List<String> tags) {
     public CmqTags {
         tags = List.copyOf(tags);
         if (tags.size() > TAGS_MAX) {
-            throw new IllegalArgumentException(tags.size() + " tags are too many: at most " + TAGS_MAX);
+            throw new IllegalArgumentException(
+                    "Too many tags: found " + tags.size() + ", but the maximum is " + TAGS_MAX);
         }
         for (var tag : tags) {
             if (tag.isEmpty() || tag.codePointCount(0, tag.length()) > TAG_CHARACTERS_MAX || tag.contains(SEPARATOR)) {
-                throw new IllegalArgumentException("tag \"" + tag + "\" is not allowed: 1 to " + TAG_CHARACTERS_MAX
-                        + " characters without a comma");
+                throw new IllegalArgumentException("Invalid tag \"" + tag + "\": a tag must have 1 to "
+                        + TAG_CHARACTERS_MAX + " characters and no comma");
             }
         }
     }
@@ -45,7 +46,8 @@ public record CmqTags(List<String> tags) {
      */
     public static String selector(String... anyOf) {
         if (anyOf.length == 0) {
-            throw new IllegalArgumentException("a selector needs a tag; without selector every message comes");
+            throw new IllegalArgumentException(
+                    "A selector needs at least one tag; to receive every message, omit the selector");
         }
         return of(anyOf).tags.stream().map(CmqTags::selecting).collect(Collectors.joining(" OR "));
     }

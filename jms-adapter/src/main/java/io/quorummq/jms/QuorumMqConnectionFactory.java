@@ -152,7 +152,7 @@ public final class QuorumMqConnectionFactory
             }
             return factory;
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("connection URI " + parsed + "?... is refused: " + e.getMessage(), e);
+            throw new IllegalArgumentException("Invalid connection URI " + parsed + "?...: " + e.getMessage(), e);
         }
     }
 

@@ -22,7 +22,7 @@ record QuorumMqUri(boolean tls, List<String> hosts, Map<String, String> options)
     private static final int PLAIN_PORT = 5672;
     private static final int TLS_PORT = 5671;
     private static final String FORM =
-            "allowed is quorummq://host1:port,host2:port?option=value&... (quorummqs:// for TLS)";
+            "expected quorummq://host1:port,host2:port?option=value&... (quorummqs:// for TLS)";
     private static final List<String> OPTIONS = List.of("jms.", "amqp.", "transport.", "failover.");
     private static final List<String> HOST_OPTIONS = List.of("amqp.", "transport.");
 
@@ -49,7 +49,7 @@ record QuorumMqUri(boolean tls, List<String> hosts, Map<String, String> options)
     static QuorumMqUri parse(String uri) {
         var tls = startsWith(uri, TLS);
         if (!tls && !startsWith(uri, PLAIN)) {
-            throw refused(uri, "it begins with neither " + PLAIN + " nor " + TLS);
+            throw refused(uri, "it must begin with " + PLAIN + " or " + TLS);
         }
         var rest = uri.substring((tls ? TLS : PLAIN).length());
         var question = rest.indexOf('?');
@@ -95,7 +95,7 @@ record QuorumMqUri(boolean tls, List<String> hosts, Map<String, String> options)
             throw refused(uri, "a host is missing");
         }
         if (text.indexOf('@') >= 0) {
-            throw refused(uri, "secretId and secretKey do not belong into it, give them as user name and password");
+            throw refused(uri, "it must not contain the secretId and secretKey; pass them as user name and password");
         }
         try {
             var parsed = new URI("amqp://" + text).parseServerAuthority();
@@ -105,7 +105,7 @@ record QuorumMqUri(boolean tls, List<String> hosts, Map<String, String> options)
                 throw refused(uri, "\"" + text + "\" is not host:port");
             }
             if (parsed.getPort() == 0 || parsed.getPort() > 65_535) {
-                throw refused(uri, "port " + parsed.getPort() + " is not within 1 and 65535");
+                throw refused(uri, "port " + parsed.getPort() + " must be between 1 and 65535");
             }
             return parsed.getHost() + ":" + (parsed.getPort() < 0 ? defaultPort : parsed.getPort());
         } catch (URISyntaxException e) {
@@ -122,8 +122,8 @@ record QuorumMqUri(boolean tls, List<String> hosts, Map<String, String> options)
                 throw refused(
                         uri,
                         "option \"" + name
-                                + "\" is not name=value with a name that begins with jms., amqp., transport. or"
-                                + " failover.");
+                                + "\" must have the form name=value, with a name that begins with jms., amqp.,"
+                                + " transport. or failover.");
             }
             if (options.put(name, part.substring(equals + 1)) != null) {
                 throw refused(uri, "option \"" + name + "\" appears twice");
@@ -139,6 +139,6 @@ record QuorumMqUri(boolean tls, List<String> hosts, Map<String, String> options)
     private static IllegalArgumentException refused(String uri, String reason) {
         var question = uri.indexOf('?');
         var shown = question < 0 ? uri : uri.substring(0, question) + "?...";
-        return new IllegalArgumentException("connection URI " + shown + " is refused: " + reason + "; " + FORM);
+        return new IllegalArgumentException("Invalid connection URI " + shown + ": " + reason + "; " + FORM);
     }
 }

@@ -14,7 +14,7 @@ final class CmqHelpersTest {
     void aDelayThatIsNegativeOrLongerThanAYearIsRefused(int seconds) {
         assertThatThrownBy(() -> new CmqDelay(seconds))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("delaySeconds=" + seconds + " is not within 0 and 31536000");
+                .hasMessage("delaySeconds=" + seconds + " must be between 0 and 31536000");
     }
 
     @ParameterizedTest
@@ -33,6 +33,6 @@ final class CmqHelpersTest {
                 .hasSize(5);
         assertThatThrownBy(() -> CmqTags.of("1", "2", "3", "4", "5", "6"))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("6 tags");
+                .hasMessageContaining("Too many tags: found 6");
     }
 }

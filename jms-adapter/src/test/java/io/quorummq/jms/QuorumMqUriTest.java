@@ -40,25 +40,25 @@ final class QuorumMqUriTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-        amqp://one                         | begins with neither quorummq:// nor quorummqs://
-        quorummq:one                       | begins with neither
+        amqp://one                         | must begin with quorummq:// or quorummqs://
+        quorummq:one                       | must begin with
         quorummq://                        | a host is missing
         quorummq://one,,two                | a host is missing
         quorummq://one:x                   | "one:x" is not host:port
-        quorummq://one:0                   | port 0 is not within 1 and 65535
-        quorummq://one:65536               | port 65536 is not within
+        quorummq://one:0                   | port 0 must be between 1 and 65535
+        quorummq://one:65536               | port 65536 must be between
         quorummq://one/queue               | "one/queue" is not host:port
         quorummq://one#part                | "one#part" is not host:port
-        quorummq://AKIDme:hush@one         | secretId and secretKey do not belong into it
-        quorummq://one?prefetch=1          | option "prefetch" is not name=value with a name that begins with jms.
-        quorummq://one?jms.clientID        | option "jms.clientID" is not name=value
+        quorummq://AKIDme:hush@one         | must not contain the secretId and secretKey
+        quorummq://one?prefetch=1          | option "prefetch" must have the form name=value, with a name that begins with jms.
+        quorummq://one?jms.clientID        | option "jms.clientID" must have the form name=value
         quorummq://one?jms.a=1&jms.a=2     | option "jms.a" appears twice
         """)
     void aWrongUriIsRefusedWithWhatIsAllowed(String uri, String reason) {
         assertThatThrownBy(() -> QuorumMqUri.parse(uri))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining(reason)
-                .hasMessageContaining("allowed is quorummq://host1:port,host2:port?option=value");
+                .hasMessageContaining("expected quorummq://host1:port,host2:port?option=value");
     }
 
     @Test

@@ -181,7 +181,7 @@ final class CmqEndPoint extends SocketChannelEndPoint implements ClientConnectio
             headBegan = true;
             headBeganAt = NanoTime.now();
         } else if (NanoTime.millisSince(headBeganAt) > headMillisMax) {
-            throw new EofException("the headers did not come within " + headMillisMax + " ms");
+            throw new EofException("the request headers were not received within " + headMillisMax + " ms");
         }
     }
 
@@ -190,7 +190,7 @@ final class CmqEndPoint extends SocketChannelEndPoint implements ClientConnectio
         var missing = headerBytes - HeaderMemory.UNRESERVED_BYTES - reservedHeaderBytes;
         if (isHttp && missing > 0 && isOpen()) {
             if (!headerMemory.tryReserve(missing)) {
-                throw new EofException("too many connections send long headers at once");
+                throw new EofException("too many connections are sending large headers at the same time");
             }
             reservedHeaderBytes += missing;
         }

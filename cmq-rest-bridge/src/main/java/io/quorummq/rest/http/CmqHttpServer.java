@@ -87,7 +87,7 @@ public final class CmqHttpServer implements AutoCloseable {
             throw refused;
         } catch (Exception e) {
             connectors.forEach(CmqConnector::close);
-            throw new IllegalStateException("the HTTP server does not start", e);
+            throw new IllegalStateException("failed to start the HTTP server", e);
         }
     }
 
@@ -117,7 +117,7 @@ public final class CmqHttpServer implements AutoCloseable {
         try {
             server.stop();
         } catch (Exception e) {
-            LOG.warn("the HTTP server did not stop cleanly", e);
+            LOG.warn("The HTTP server did not stop cleanly", e);
         }
     }
 

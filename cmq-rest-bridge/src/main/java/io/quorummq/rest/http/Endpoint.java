@@ -8,7 +8,7 @@ public record Endpoint(boolean tls, String host, int port) {
     /** Refuses what is no port. */
     public Endpoint {
         if (port < 0 || port > 65_535) {
-            throw new IllegalArgumentException("port " + port + " is not 0 to 65535");
+            throw new IllegalArgumentException("port " + port + " is not between 0 and 65535");
         }
     }
 
@@ -17,7 +17,7 @@ public record Endpoint(boolean tls, String host, int port) {
         var uri = URI.create(text.contains("://") ? text : "http://" + text);
         var tls = "https".equals(uri.getScheme());
         if (uri.getHost() == null || !uri.getPath().isEmpty() || !(tls || "http".equals(uri.getScheme()))) {
-            throw new IllegalArgumentException(text + " is no endpoint");
+            throw new IllegalArgumentException(text + " is not a valid endpoint");
         }
         return new Endpoint(tls, uri.getHost(), uri.getPort());
     }

@@ -86,7 +86,7 @@ public final class JerseyResources {
         try {
             return new URI(BASE.getScheme(), BASE.getHost(), exact, null);
         } catch (URISyntaxException impossible) {
-            throw new IllegalStateException("a path of Jetty's is none of java.net's", impossible);
+            throw new IllegalStateException("Jetty accepted a path that java.net.URI rejects", impossible);
         }
     }
 
@@ -128,7 +128,8 @@ public final class JerseyResources {
 
         @Override
         public void setSuspendTimeout(long time, TimeUnit unit) {
-            throw new UnsupportedOperationException("requests have limits of their own");
+            throw new UnsupportedOperationException(
+                    "suspend timeouts are not supported; requests enforce their own timeouts");
         }
 
         @Override

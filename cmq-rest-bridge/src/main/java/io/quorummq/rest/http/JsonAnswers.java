@@ -64,7 +64,7 @@ public final class JsonAnswers implements PeerAnswers {
             json.flush();
             return bytes.toByteArray();
         } catch (IOException e) {
-            throw new UncheckedIOException("the answer to request " + requestId + " cannot be written as JSON", e);
+            throw new UncheckedIOException("failed to serialize the response to request " + requestId + " as JSON", e);
         }
     }
 
@@ -77,7 +77,7 @@ public final class JsonAnswers implements PeerAnswers {
             return Reply.of(members);
         }
         if (!refusal.matches()) {
-            return Reply.refusal(CmqError.INTERNAL_ERROR.naming("the leader's answer cannot be read"));
+            return Reply.refusal(CmqError.INTERNAL_ERROR.naming("the response from the leader cannot be parsed"));
         }
         var code = refusal.group(1) == null ? code(written) : Integer.parseInt(refusal.group(1));
         var outcome = Stream.of(CmqError.values())

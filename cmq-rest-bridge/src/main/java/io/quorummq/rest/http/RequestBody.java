@@ -115,7 +115,7 @@ final class RequestBody extends CompletableFuture<byte[]> implements Runnable {
         var more = size - bytes.length;
         if (bounds.reservedBytes.addAndGet(more) > bounds.allBodiesBytes) {
             bounds.reservedBytes.addAndGet(-more);
-            completeExceptionally(CmqError.INTERFACE_FREQUENCY.naming("too many large requests at once"));
+            completeExceptionally(CmqError.INTERFACE_FREQUENCY.naming("too many concurrent large requests"));
             return false;
         }
         reserved += more;
@@ -140,7 +140,7 @@ final class RequestBody extends CompletableFuture<byte[]> implements Runnable {
         if (timeout == null) {
             var endPoint = request.getConnectionMetaData().getConnection().getEndPoint();
             timeout = scheduler.schedule(
-                    () -> endPoint.close(new TimeoutException("the body did not come in time")),
+                    () -> endPoint.close(new TimeoutException("timed out while reading the request body")),
                     bounds.timeoutMillis,
                     TimeUnit.MILLISECONDS);
         }

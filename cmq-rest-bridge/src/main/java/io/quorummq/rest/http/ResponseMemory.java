@@ -40,7 +40,7 @@ final class ResponseMemory {
         }
         var response = new Pending(connection, size);
         for (var dropped : makeRoomFor(response)) {
-            dropped.connection.close(new IOException("responses that are not read exceed max-response-memory-bytes"));
+            dropped.connection.close(new IOException("unread responses exceed max-response-memory-bytes"));
         }
         return response;
     }

@@ -67,7 +67,7 @@ record Tc3Signature(String secretId, String date, String service, String signedH
         try {
             return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes));
         } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException("every Java has SHA-256", impossible);
+            throw new IllegalStateException("SHA-256 is not available in this JVM", impossible);
         }
     }
 }

@@ -139,14 +139,14 @@ final class TcpConnection extends AbstractConnection implements Connection.Upgra
         if (head.getShort(0) != 0
                 || length <= 0
                 || length > (session.isLoggedIn() ? bounds.frameBytes : LOGIN_BYTES_MAX)) {
-            throw new IOException("no frame of CMQ, or one of " + length + " bytes");
+            throw new IOException("invalid CMQ frame header, with a declared length of " + length + " bytes");
         }
         head.clear();
         if (length > LOGIN_BYTES_MAX) {
             reserved.addAndGet(length);
             if (bounds.free.addAndGet(-length) < 0 || !endPoint.isOpen()) {
                 bounds.free.addAndGet(reserved.getAndSet(0));
-                throw new IOException("too many large requests at once");
+                throw new IOException("too many concurrent large requests");
             }
         }
         return ByteBuffer.allocate(length);
@@ -157,7 +157,7 @@ final class TcpConnection extends AbstractConnection implements Connection.Upgra
             // not done, and not answered: the client repeats it elsewhere. What is under way gets its answer first
             bounds.free.addAndGet(reserved.getAndSet(0));
             if (unanswered.get() == 0) {
-                throw new IOException("this node stops");
+                throw new IOException("this node is shutting down");
             }
             return;
         }
@@ -181,7 +181,7 @@ final class TcpConnection extends AbstractConnection implements Connection.Upgra
                 send(message, end);
             } else {
                 end.run();
-                throw new IllegalStateException("a request has no answer", bug);
+                throw new IllegalStateException("a request failed without producing a response", bug);
             }
         });
     }

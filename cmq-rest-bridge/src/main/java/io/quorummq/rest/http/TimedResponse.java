@@ -36,7 +36,7 @@ final class TimedResponse extends Response.Wrapper {
         }
 
         var timeout = scheduler.schedule(
-                () -> endPoint.close(new TimeoutException("the answer was not read in time")),
+                () -> endPoint.close(new TimeoutException("the client did not read the response in time")),
                 millisPerMegabyte * (1 + content.remaining() / 1_000_000),
                 TimeUnit.MILLISECONDS);
         super.write(last, content, Callback.from(counted, timeout::cancel));

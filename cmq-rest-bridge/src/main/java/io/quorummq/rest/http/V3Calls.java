@@ -101,14 +101,14 @@ final class V3Calls {
 
         private String authenticated() {
             var signature = Tc3Signature.parse(header("Authorization"))
-                    .orElseThrow(() ->
-                            refused(null, "InvalidAuthorization", "Authorization is no signature by TC3-HMAC-SHA256"));
+                    .orElseThrow(() -> refused(
+                            null, "InvalidAuthorization", "Authorization is not a valid TC3-HMAC-SHA256 signature"));
             var secretId = signature.secretId();
             var credential = credentials
                     .find(secretId)
                     .filter(Credential::canSign)
-                    .orElseThrow(
-                            () -> refused(secretId, "SecretIdNotFound", "there is no such credential that can sign"));
+                    .orElseThrow(() -> refused(
+                            secretId, "SecretIdNotFound", "the credential does not exist or cannot sign requests"));
             var timestamp =
                     new Params(Map.of("X-TC-Timestamp", header("X-TC-Timestamp"))).requiredLong("X-TC-Timestamp");
             var now = clock.instant().getEpochSecond();

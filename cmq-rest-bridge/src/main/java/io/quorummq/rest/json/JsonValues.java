@@ -81,7 +81,7 @@ public final class JsonValues {
             json.flush();
             return bytes.toByteArray();
         } catch (IOException e) {
-            throw new UncheckedIOException("writing to memory failed", e);
+            throw new UncheckedIOException("failed to write JSON to memory", e);
         }
     }
 

@@ -86,7 +86,7 @@ record CloudEvent(PushMessage.Body body, Map<String, String> attributes, String 
             json.flush();
             return bytes.toByteArray();
         } catch (IOException e) {
-            throw new UncheckedIOException("event " + attributes.get("id") + " cannot be written as JSON", e);
+            throw new UncheckedIOException("failed to serialize event " + attributes.get("id") + " as JSON", e);
         }
     }
 

@@ -33,7 +33,7 @@ final class CmqEnvelope {
             json.flush();
             return bytes.toByteArray();
         } catch (IOException e) {
-            throw new UncheckedIOException("message " + message.id() + " cannot be written as JSON", e);
+            throw new UncheckedIOException("failed to serialize message " + message.id() + " as JSON", e);
         }
     }
 

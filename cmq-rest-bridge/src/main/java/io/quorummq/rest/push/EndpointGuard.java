@@ -66,7 +66,8 @@ final class EndpointGuard implements SocketAddressResolver {
     static final class ForbiddenAddressException extends RuntimeException {
         ForbiddenAddressException(InetAddress address) {
             super(address.getHostAddress()
-                    + " is no public address of others; 'push-allowed-networks' of broker.xml can allow it");
+                    + " is not a public address or belongs to this cluster; to allow it, add it to"
+                    + " 'push-allowed-networks' in broker.xml");
         }
     }
 }

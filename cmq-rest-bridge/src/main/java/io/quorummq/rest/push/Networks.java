@@ -20,7 +20,7 @@ public final class Networks {
     public Networks(List<String> texts) {
         for (var text : texts) {
             if (!LITERAL.matcher(text).matches()) {
-                throw new IllegalArgumentException(text + " is no network");
+                throw new IllegalArgumentException(text + " is not an IP address or network");
             }
             blocks.add(text);
         }

@@ -64,7 +64,7 @@ final class PublicAddresses {
         try {
             return InetAddress.getByAddress(bytes);
         } catch (UnknownHostException e) {
-            throw new IllegalStateException("four bytes are an address", e);
+            throw new IllegalStateException("four bytes were not accepted as an IPv4 address", e);
         }
     }
 }

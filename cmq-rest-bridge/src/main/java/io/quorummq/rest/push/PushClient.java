@@ -101,7 +101,7 @@ final class PushClient implements AutoCloseable {
         try {
             http.start();
         } catch (Exception e) {
-            throw new IllegalStateException("the HTTP client for pushes did not start", e);
+            throw new IllegalStateException("failed to start the HTTP client for push requests", e);
         }
         http.getContentDecoderFactories().clear();
         // Authentication challenges and upgrades are not handled.
@@ -142,7 +142,7 @@ final class PushClient implements AutoCloseable {
         try {
             http.stop();
         } catch (Exception e) {
-            throw new IllegalStateException("the HTTP client for pushes did not stop", e);
+            throw new IllegalStateException("failed to stop the HTTP client for push requests", e);
         } finally {
             lookUps.shutdownNow();
         }

@@ -53,7 +53,7 @@ final class PushExchange implements Response.Listener {
         }
         response = PushResponse.of(status, received.getHeaders(), clock.instant());
         if (status == HttpStatus.SWITCHING_PROTOCOLS_101) {
-            abort(new IOException("the connection no longer speaks HTTP"));
+            abort(new IOException("the endpoint switched to a protocol other than HTTP"));
         }
     }
 

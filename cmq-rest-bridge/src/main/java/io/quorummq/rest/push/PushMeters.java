@@ -22,22 +22,23 @@ final class PushMeters {
         deadLettered = givenUp("dead-letters", registry);
         lost = givenUp("nowhere", registry);
         Gauge.builder("quorummq.push.endpoints.failing", failing, AtomicInteger::get)
-                .description("subscriptions whose endpoint takes nothing, and is tried with one message at a time")
+                .description("Number of subscriptions whose endpoint is failing and is being probed with one"
+                        + " message at a time")
                 .register(registry);
     }
 
     private static Counter posts(String outcome, MeterRegistry registry) {
         return Counter.builder("quorummq.push.posts")
-                .description(
-                        "messages posted to the endpoints of subscriptions, by what became of them: taken, refused by"
-                                + " the status of the answer, or unanswered")
+                .description("Number of messages posted to subscription endpoints, by outcome: taken"
+                        + " (accepted), refused (error status) or unanswered (no response)")
                 .tag("outcome", outcome)
                 .register(registry);
     }
 
     private static Counter givenUp(String where, MeterRegistry registry) {
         return Counter.builder("quorummq.push.given.up")
-                .description("messages that no endpoint took in the end, by where they went: dead-letters, or nowhere")
+                .description("Number of messages whose push delivery was abandoned, by destination: dead-letters"
+                        + " (dead-lettered) or nowhere (discarded)")
                 .tag("to", where)
                 .register(registry);
     }

@@ -36,7 +36,7 @@ final class PushSignature {
             mac.update(head.getBytes(UTF_8));
             return Base64.getEncoder().encodeToString(mac.doFinal(body));
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every Java has " + ALGORITHM, e);
+            throw new IllegalStateException(ALGORITHM + " is not available in this JVM", e);
         }
     }
 }

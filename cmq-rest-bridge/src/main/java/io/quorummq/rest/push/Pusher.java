@@ -84,7 +84,7 @@ public final class Pusher implements PushListener, AutoCloseable {
     /** Made when the first message is posted: most nodes never do. */
     private synchronized PushClient client() {
         if (closed) {
-            throw new IllegalStateException("this node stops");
+            throw new IllegalStateException("this node is shutting down");
         }
         if (client == null) {
             client = new PushClient(Window.MESSAGES_MAX, settings, own, this::wallTime);

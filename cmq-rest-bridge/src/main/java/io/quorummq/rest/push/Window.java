@@ -122,7 +122,10 @@ final class Window {
 
     private void taken(@Nullable List<PushMessage> messages, @Nullable Throwable failure) {
         if (messages == null) {
-            LOG.warn("Subscription {}: no messages can be taken now: {}", name(), String.valueOf(failure));
+            LOG.warn(
+                    "Subscription {}: failed to fetch messages to push, will retry: {}",
+                    name(),
+                    String.valueOf(failure));
             Unattended.after(timer, PAUSE, this::askAgain);
             return;
         }
@@ -176,7 +179,7 @@ final class Window {
     }
 
     private void giveBack(PushMessage message) {
-        Unattended.logFailure(queue.giveBack(message), "giving back message " + message.id());
+        Unattended.logFailure(queue.giveBack(message), "releasing message " + message.id());
     }
 
     private void push(PushMessage message) {
@@ -245,7 +248,8 @@ final class Window {
         if (now.isFailing()) {
             meters.failing(1);
             LOG.warn(
-                    "Subscription {}: the endpoint accepts no messages: {}. Will retry with one message at a time.",
+                    "Subscription {}: the endpoint is not accepting messages: {}. Will retry with one"
+                            + " message at a time.",
                     name(),
                     OneLine.of(reason, 300));
         } else {
@@ -268,7 +272,8 @@ final class Window {
         Unattended.whenDone(outcome, (stored, failure) -> {
             if (failure != null) {
                 LOG.warn(
-                        "Subscription {}: message {} may be pushed again: {}",
+                        "Subscription {}: failed to store the delivery outcome of message {}, so it"
+                                + " may be pushed again: {}",
                         name(),
                         message.id(),
                         FutureFailure.cause(failure).toString());

@@ -129,7 +129,7 @@ final class ActionExecutor {
             }
             if (!stillLeads()) {
                 LOG.info(
-                        "Request {} was under way when this node lost the leadership: {}",
+                        "Request {} was in progress when this node lost leadership, so its outcome is" + " unknown: {}",
                         request.id(),
                         String.valueOf(cause));
                 return unknownOutcome();

@@ -80,7 +80,7 @@ public record CheckedRequest(
                 }
             }
         } catch (IOException impossible) {
-            throw new UncheckedIOException("writing to memory fails", impossible);
+            throw new UncheckedIOException("failed to encode the request in memory", impossible);
         }
         return bytes.toByteArray();
     }
@@ -104,8 +104,8 @@ public record CheckedRequest(
         try {
             var version = in.get();
             if (version != VERSION && version != STRICT_VERSION) {
-                throw new IllegalArgumentException(
-                        "a request of version " + version + "; this node knows up to " + STRICT_VERSION);
+                throw new IllegalArgumentException("unsupported request version " + version
+                        + "; this node supports versions up to " + STRICT_VERSION);
             }
             var id = in.getLong();
             var clientRequestId = in.getLong();
@@ -118,7 +118,7 @@ public record CheckedRequest(
             }
             return new CheckedRequest(id, clientRequestId, action, parameters, host, waited);
         } catch (BufferUnderflowException tooShort) {
-            throw new IllegalArgumentException("a request that ends early, after " + bytes.length + " bytes", tooShort);
+            throw new IllegalArgumentException("the request is truncated after " + bytes.length + " bytes", tooShort);
         }
     }
 

@@ -31,7 +31,7 @@ final class ForwardedRequests {
         try {
             request = CheckedRequest.decode(encoded);
         } catch (IllegalArgumentException unreadable) {
-            LOG.warn("A request of another node is not performed: {}", unreadable.getMessage());
+            LOG.warn("Rejected an unreadable request forwarded by another node: {}", unreadable.getMessage());
             return CompletableFuture.failedFuture(
                     new NotForwardedException("this node cannot read the request", unreadable));
         }

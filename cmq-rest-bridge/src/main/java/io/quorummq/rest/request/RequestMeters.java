@@ -38,10 +38,10 @@ final class RequestMeters {
         this.byAction = actions.names().stream().collect(Collectors.toUnmodifiableMap(name -> name, OfAction::new));
         this.none = new OfAction(NO_ACTION);
         Gauge.builder(LONG_POLLS, longPollsWaiting)
-                .description("receives that wait for a message")
+                .description("Number of receive requests waiting for a message")
                 .register(registry);
         Gauge.builder(WAITING, waitingForLeader)
-                .description("requests that wait for somebody to lead")
+                .description("Number of requests waiting for a leader to be elected")
                 .register(registry);
         for (var outcome : Outcome.values()) {
             forwarded.computeIfAbsent(
@@ -51,7 +51,7 @@ final class RequestMeters {
 
     private Counter forwardedCounter(Outcome outcome) {
         return Counter.builder(FORWARDED)
-                .description("requests forwarded to the node that leads, by what became of them there")
+                .description("Number of requests forwarded to the leader, by outcome")
                 .tag("outcome", outcome.tag)
                 .register(registry);
     }
@@ -96,14 +96,14 @@ final class RequestMeters {
         OfAction(String action) {
             this.action = action;
             this.latency = Timer.builder(LATENCY)
-                    .description("time from a request to its answer")
+                    .description("Time from receiving a request to its response")
                     .tag("action", action)
                     .register(registry);
         }
 
         Counter counter(int code) {
             return Counter.builder(REQUESTS)
-                    .description("requests answered")
+                    .description("Number of completed requests")
                     .tag("action", action)
                     .tag("code", Integer.toString(code))
                     .register(registry);

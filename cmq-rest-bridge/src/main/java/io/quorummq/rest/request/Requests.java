@@ -163,9 +163,9 @@ public final class Requests implements AutoCloseable {
         try {
             drained.get(DRAIN_SECONDS_MAX, TimeUnit.SECONDS);
         } catch (TimeoutException unfinished) {
-            LOG.warn("stopping with requests unfinished after {} s", DRAIN_SECONDS_MAX);
+            LOG.warn("Stopping although some requests are still unfinished after {} s", DRAIN_SECONDS_MAX);
         } catch (ExecutionException impossible) {
-            throw new IllegalStateException("draining does not fail", impossible);
+            throw new IllegalStateException("Unexpected failure while draining requests", impossible);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

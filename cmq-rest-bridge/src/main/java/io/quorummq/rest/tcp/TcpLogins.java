@@ -27,7 +27,7 @@ public final class TcpLogins {
     Credential check(ProtoReader auth, String from) {
         var id = auth.text(1);
         var credential = credentials.find(id).filter(Credential::canSign).orElseThrow(() -> {
-            refusals.add(id, from, () -> "there is no such credential that can sign");
+            refusals.add(id, from, () -> "no credential with this id exists that can sign requests");
             return CmqError.SECRET_ID_UNKNOWN.because("SecretId", id);
         });
         for (var key : credential.clearKeys()) {

@@ -72,9 +72,9 @@ final class RefusalLogTest {
                             .startsWith("Request of \"AKIDtest0123456789\" from 127.0.0.1:")
                             .doesNotContain("secretKeyForTests", "anotherKey", "private"));
             assertThat(lines.get(0))
-                    .contains("the secretKey is another one", "to be signed was POST" + authority + PATH + "?Action=");
+                    .contains("the secretKey is wrong", "string to sign is POST" + authority + PATH + "?Action=");
             assertThat(lines.get(1)).contains("its Timestamp 1600000000 is ", " s behind this node's clock");
-            assertThat(lines.get(2)).contains("the key is right, but the text was signed with GET");
+            assertThat(lines.get(2)).contains("the key is correct, but the request was signed with GET");
         }
     }
 

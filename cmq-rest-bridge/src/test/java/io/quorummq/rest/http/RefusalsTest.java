@@ -61,7 +61,7 @@ final class RefusalsTest {
             SetQueueAttributes | queueName=orders deadLetterQueueName=orders policy=0 maxReceiveCount=1 | 4000 (10740)deadLetter queue is not allowed to nest
             SetQueueAttributes | queueName=none                            | 4440 (10100)queue is not existed, or deleted
             UnbindDeadLetterQueue | queueName=orders                       | 4000 (10730)deadLetter queue not exist
-            DeleteQueue | queueName=dead                                   | 4000 (10750)it is not allowed to be deleted when the queue is dead letter queue (queueName=dead, allowed: a queue that gets no dead letters; this one gets those of source)
+            DeleteQueue | queueName=dead                                   | 4000 (10750)it is not allowed to be deleted when the queue is dead letter queue (queueName=dead, allowed: a queue that is not a dead-letter queue; this one receives the dead letters of source)
             DeleteQueue | queueName=none                                   | 4440 (10100)queue is not existed, or deleted
             GetQueueAttributes | queueName=none                            | 4440 (10100)queue is not existed, or deleted
             ClearQueue | queueName=none                                    | 4440 (10100)queue is not existed, or deleted

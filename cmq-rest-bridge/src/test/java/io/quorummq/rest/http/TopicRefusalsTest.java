@@ -61,7 +61,7 @@ final class TopicRefusalsTest {
             ListTopic | offset=1 | 4000 (10390)lacked of required parameter limit
             ListTopic | limit=51 | 4000 (10350)parameter limit value or length is out of range
             DeleteTopic | topicName=none | 4440 (10600)topic is not existed, or deleted
-            DeleteQueue | queueName=dead | 4000 (10750)it is not allowed to be deleted when the queue is dead letter queue (queueName=dead, allowed: a queue that gets no dead letters; this one gets those of the subscription hook to topic news)
+            DeleteQueue | queueName=dead | 4000 (10750)it is not allowed to be deleted when the queue is dead letter queue (queueName=dead, allowed: a queue that is not a dead-letter queue; this one receives the dead letters of subscription hook to topic news)
             DeleteTopic | topicName=news | 4000 (10540)topic has subscription, can not be deleted
             PublishMessage | topicName=none msgBody=x | 4440 (10600)topic is not existed, or deleted
             PublishMessage | topicName=news | 4000 (10390)lacked of required parameter msgBody
@@ -91,7 +91,7 @@ final class TopicRefusalsTest {
             Subscribe | topicName=news subscriptionName=s protocol=queue endpoint=none | 4440 (10100)queue is not existed, or deleted
             Subscribe | topicName=news subscriptionName=s protocol=queue endpoint=http://127.0.0.1/ | 4000 (10500)endpoint format error
             Subscribe | topicName=news subscriptionName=s protocol=queue endpoint=orders notifyContentFormat=CLOUDEVENTS_BINARY | 4000 (10640)notifyContentFormat must be SIMPLIFIED if protocol is queue
-            Subscribe | topicName=news subscriptionName=s protocol=queue endpoint=orders signatureKey=s3cret | 4000 (10110)request parameters error (protocol=queue, allowed: http, for a signatureKey)
+            Subscribe | topicName=news subscriptionName=s protocol=queue endpoint=orders signatureKey=s3cret | 4000 (10110)request parameters error (protocol=queue, allowed: http, because signatureKey is set)
             Subscribe | topicName=news subscriptionName=s protocol=http endpoint=orders | 4000 (10500)endpoint format error
             Subscribe | topicName=news subscriptionName=s protocol=http endpoint=ftp://127.0.0.1/ | 4000 (10500)endpoint format error
             Subscribe | topicName=news subscriptionName=s protocol=http endpoint=http://127.0.0.1/LONGEST | 4000 (10500)endpoint format error (endpoint=501 characters, allowed: at most 500)
@@ -120,7 +120,7 @@ final class TopicRefusalsTest {
             Subscribe | topicName=keys subscriptionName=s protocol=queue endpoint=orders bindingKey.1=DOTS | 4000 (10691)number of dots in the key is out of range
             Subscribe | topicName=keys subscriptionName=s protocol=queue endpoint=orders bindingKey.1=a bindingKey.2=b bindingKey.3=c bindingKey.4=d bindingKey.5=e bindingKey.6=f | 4000 (10680)too many bindingKey
             SetSubscriptionAttributes | topicName=news subscriptionName=none | 4000 (10560)subscription is not existed
-            SetSubscriptionAttributes | topicName=news subscriptionName=fruit protocol=http endpoint=http://127.0.0.1/ | 4000 (10510)protocol format error (protocol=http, allowed: queue, which it has)
+            SetSubscriptionAttributes | topicName=news subscriptionName=fruit protocol=http endpoint=http://127.0.0.1/ | 4000 (10510)protocol format error (protocol=http, allowed: queue, because the protocol cannot be changed)
             SetSubscriptionAttributes | topicName=news subscriptionName=fruit notifyStrategy=x | 4000 (10520)notifyStrategy format error
             GetSubscriptionAttributes | topicName=news subscriptionName=none | 4000 (10560)subscription is not existed
             ClearSubscriptionFilterTags | topicName=news subscriptionName=none | 4000 (10560)subscription is not existed

@@ -33,7 +33,7 @@ final class EndpointGuardTest {
                 .havingCause()
                 .isInstanceOf(ForbiddenAddressException.class)
                 .withMessage(
-                        "10.1.2.3 is no public address of others; 'push-allowed-networks' of broker.xml can allow it");
+                        "10.1.2.3 is not a public address or belongs to this cluster; to allow it, add it to 'push-allowed-networks' in broker.xml");
     }
 
     @Test

@@ -23,14 +23,16 @@ final class AcceptorChecks {
             var params = acceptor.getCombinedParams();
             for (var protocol : AcceptorProtocols.named(acceptor)) {
                 if (!protocols.contains(protocol)) {
-                    throw refusal(acceptor, "protocol " + protocol + " is not here; there are: " + protocols);
+                    throw refusal(
+                            acceptor, "protocol " + protocol + " is not available; available protocols: " + protocols);
                 }
             }
             if (Boolean.parseBoolean(text(params, TransportConstants.SSL_ENABLED_PROP_NAME))) {
                 for (var key : KeyStorePlaces.KEYS) {
                     var store = text(params, key);
                     if (KeyStorePlaces.isMissing(store)) {
-                        throw refusal(acceptor, "there is no readable key store " + store + ", its " + key);
+                        throw refusal(
+                                acceptor, "key store " + store + " (" + key + ") does not exist or is not readable");
                     }
                 }
             }
@@ -45,7 +47,7 @@ final class AcceptorChecks {
                 throw new AcceptorProbe(acceptor)
                         .failure()
                         .map(ConfigurationException::new)
-                        .orElseGet(() -> refusal(acceptor, "it did not open; the log says why"));
+                        .orElseGet(() -> refusal(acceptor, "failed to start; see the log for the cause"));
             }
         }
     }

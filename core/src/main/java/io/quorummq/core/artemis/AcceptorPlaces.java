@@ -52,8 +52,8 @@ final class AcceptorPlaces {
     private static int moved(TransportConfiguration acceptor, int port, int offset) {
         var moved = port + offset;
         if (moved < 1 || moved > PORT_MAX) {
-            throw new ConfigurationException("--port-offset " + offset + " makes the port of acceptor '"
-                    + acceptor.getName() + "' " + moved + "; allowed: 1 to " + PORT_MAX);
+            throw new ConfigurationException("--port-offset " + offset + " moves acceptor '" + acceptor.getName()
+                    + "' to port " + moved + "; allowed: 1 to " + PORT_MAX);
         }
         return moved;
     }
@@ -67,7 +67,7 @@ final class AcceptorPlaces {
                 .filter(candidate -> speaks.test(AcceptorProtocols.named(candidate)))
                 .findFirst()
                 .orElseThrow(() -> new ConfigurationException(
-                        property + " is set, but broker.xml has no acceptor for it: use --port-offset"));
+                        property + " is set, but broker.xml has no matching acceptor; use --port-offset instead"));
         acceptor.getParams().put(TransportConstants.PORT_PROP_NAME, number(property, 0));
     }
 
@@ -76,7 +76,7 @@ final class AcceptorPlaces {
         try {
             return value == null ? usual : Integer.parseInt(value.strip());
         } catch (NumberFormatException e) {
-            throw new ConfigurationException(property + " is '" + value + "'; allowed: a whole number", e);
+            throw new ConfigurationException(property + " is '" + value + "'; allowed: an integer", e);
         }
     }
 }

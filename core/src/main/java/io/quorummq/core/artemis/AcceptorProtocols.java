@@ -78,7 +78,9 @@ record AcceptorProtocols(Set<String> known) {
         if (passedOver.isEmpty()) {
             return List.of();
         }
-        return List.of("acceptors do without " + String.join(" and ", passedOver) + ", which nobody speaks here"
-                + (closed.isEmpty() ? "" : "; closed, since nothing is left: " + String.join(", ", closed)));
+        return List.of("acceptors ignore " + String.join(" and ", passedOver) + " (not available in this installation)"
+                + (closed.isEmpty()
+                        ? ""
+                        : "; acceptors disabled because they have no other protocol: " + String.join(", ", closed)));
     }
 }

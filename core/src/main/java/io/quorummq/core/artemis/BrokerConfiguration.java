@@ -177,7 +177,7 @@ public final class BrokerConfiguration {
     public List<String> warnings() {
         var warnings = new ArrayList<>(ignoredProtocols);
         if (!xml.passedOver().isEmpty()) {
-            warnings.add("passed over, as 'quorummq check' explains: "
+            warnings.add("ignored settings (run 'quorummq check' for details): "
                     + xml.passedOver().stream()
                             .map(note -> note.element().getTagName())
                             .collect(Collectors.joining(", ")));
@@ -317,14 +317,15 @@ public final class BrokerConfiguration {
             cause = cause.getCause();
         }
         var text = cause instanceof ClassNotFoundException
-                ? "there is no class " + cause.getMessage() + ": its jar belongs into lib/ of the home"
+                ? "class " + cause.getMessage() + " was not found; put its jar into lib/ in the instance directory"
                 : cause.getMessage();
         if (text == null || text.isBlank()) {
             return cause.getClass().getSimpleName();
         }
         var line = CODE.matcher(text.lines().findFirst().orElse(text)).replaceFirst("");
         return NO_SIZE.matcher(line)
-                .replaceFirst("'$1' is no size; allowed: a number of bytes, or one with K, M or G, as 10M");
+                .replaceFirst("'$1' is not a valid size; allowed: a number of bytes with an optional suffix K, M or"
+                        + " G, such as 10M");
     }
 
     /**

@@ -89,7 +89,8 @@ final class EarlyClients implements AutoCloseable {
                     .flatMap(listeners -> listeners.stream().findFirst());
         } catch (ReflectiveOperationException e) {
             LOG.warn(
-                    "This version of Artemis keeps its ports in another way; clients that came early have to connect again",
+                    "Cannot access the listening channels of this Artemis version; clients that"
+                            + " connected during startup must reconnect",
                     e);
             return Optional.empty();
         }

@@ -283,7 +283,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
         try {
             server.stop();
         } catch (Exception e) {
-            LOG.error("The engine did not stop cleanly; everything acknowledged is stored", e);
+            LOG.error("The engine did not stop cleanly; no acknowledged data was lost", e);
         }
         server.threads().close();
         endRequests();
@@ -315,10 +315,11 @@ public final class EmbeddedArtemis implements AutoCloseable {
     private ConfigurationException refusal(Throwable failed) {
         for (var cause = failed; cause != null; cause = cause.getCause()) {
             if (cause instanceof BindException) {
-                return new ConfigurationException("a port is in use: " + failed.getMessage(), failed);
+                return new ConfigurationException("a port is already in use: " + failed.getMessage(), failed);
             }
         }
         return new ConfigurationException(
-                "the engine of " + configuration.file() + " does not start: " + failed.getMessage(), failed);
+                "failed to start the engine configured in " + configuration.file() + ": " + failed.getMessage(),
+                failed);
     }
 }

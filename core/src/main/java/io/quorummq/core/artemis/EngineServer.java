@@ -166,7 +166,8 @@ final class EngineServer extends SessionServer {
     /** Managers can ask for it; it would undo what was made of the file, on this node alone. */
     @Override
     public void reloadConfigurationFile() {
-        throw new IllegalStateException("a changed broker.xml counts from the next start of its node");
+        throw new IllegalStateException(
+                "reloading is not supported; changes to broker.xml take effect when the node is restarted");
     }
 
     @Override

@@ -65,7 +65,7 @@ final class EngineThreads {
     void close() {
         try {
             if (!pool.end(Duration.ofSeconds(STOP_SECONDS_MAX))) {
-                LOG.warn("The engine's threads are interrupted after {} s", STOP_SECONDS_MAX);
+                LOG.warn("Engine threads did not stop within {} s and were interrupted", STOP_SECONDS_MAX);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -41,7 +41,7 @@ final class ServerRemoval {
             try {
                 connection.getTransportConnection().forceClose();
             } catch (RuntimeException e) {
-                LOG.warn("A connection from {} could not be cut", connection.getRemoteAddress(), e);
+                LOG.warn("Failed to close the connection from {}", connection.getRemoteAddress(), e);
             }
         }
     }
@@ -57,7 +57,7 @@ final class ServerRemoval {
             Thread.currentThread().interrupt();
         }
         if (stopping.isAlive()) {
-            LOG.warn("The abandoned engine takes longer than {} to stop", limit);
+            LOG.warn("The abandoned engine did not stop within {}; it will continue stopping in the background", limit);
         }
     }
 

@@ -66,14 +66,14 @@ public record Credential(
     private static void requireKey(String secretId, String key) {
         if (!KEY.matcher(key).matches()) {
             throw new CredentialException("the secretKey of " + secretId
-                    + " is not allowed: 1 to 256 visible ASCII characters without blanks");
+                    + " is not allowed: 1 to 256 visible ASCII characters without spaces");
         }
     }
 
     private static void requireRole(String role) {
         if (!ROLE.matcher(role).matches()) {
             throw new CredentialException("role \"" + CredentialException.shown(role)
-                    + "\" is not allowed: 1 to 128 characters without blanks and commas");
+                    + "\" is not allowed: 1 to 128 characters without spaces or commas");
         }
     }
 
@@ -118,7 +118,7 @@ public record Credential(
     public Credential withKey(String newKey) {
         if (olderKey != null) {
             throw new CredentialException(
-                    "credential " + secretId + " has two keys already: remove the older one first");
+                    "credential " + secretId + " already has two keys: remove the older one first");
         }
         return newKey.equals(secretKey) ? this : new Credential(secretId, newKey, secretKey, roles, tenant);
     }

@@ -95,7 +95,7 @@ public final class CredentialBook implements Credentials {
                 try {
                     listener.accept(secretId);
                 } catch (RuntimeException e) {
-                    LOG.error("What follows the removal of credential {} failed", secretId, e);
+                    LOG.error("A listener failed to process the removal of credential {}", secretId, e);
                 }
             }
         }

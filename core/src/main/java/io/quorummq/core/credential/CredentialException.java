@@ -20,9 +20,8 @@ public final class CredentialException extends RuntimeException {
 
     /** Roles were to be given where nothing depends on them. */
     public static CredentialException noPermissions() {
-        return new CredentialException(
-                "a role has no effect here: broker.xml has no <security-settings>, and without them"
-                        + " every credential may do everything; add them on every node first");
+        return new CredentialException("roles have no effect because broker.xml has no <security-settings>, so every"
+                + " credential has all permissions. Add them on every node first");
     }
 
     /** Any text from outside, shortened and fit for one line of a message. */
@@ -32,7 +31,7 @@ public final class CredentialException extends RuntimeException {
 
     /** For a credential of a tenant that does not exist. */
     public static CredentialException noTenant(TenantName tenant) {
-        return new CredentialException("there is no tenant " + tenant + ": make it by 'quorummq tenant create " + tenant
-                + "' while the cluster runs");
+        return new CredentialException("there is no tenant " + tenant + ": create it with 'quorummq tenant create "
+                + tenant + "' while the cluster is running");
     }
 }

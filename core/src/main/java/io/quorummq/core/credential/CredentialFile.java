@@ -80,7 +80,7 @@ public final class CredentialFile implements Credentials {
             SyncedFiles.create(path, bytes(List.of(HEADER, CredentialLines.line(first))));
             SyncedFiles.syncDirectory(directoryOf(path));
         } catch (FileAlreadyExistsException e) {
-            throw new CredentialException("credential file " + path + " exists already", e);
+            throw new CredentialException("credential file " + path + " already exists", e);
         } catch (IOException e) {
             throw new CredentialException("cannot write credential file " + path + ": " + e, e);
         }
@@ -136,7 +136,7 @@ public final class CredentialFile implements Credentials {
             try {
                 listener.accept(secretId);
             } catch (RuntimeException e) {
-                LOG.error("What follows the removal of credential {} failed", secretId, e);
+                LOG.error("A listener failed to process the removal of credential {}", secretId, e);
             }
         }
     }
@@ -150,12 +150,15 @@ public final class CredentialFile implements Credentials {
         try {
             replaceBy(Content.read(file));
             LOG.info(
-                    "Credentials read again from {}: {} of them",
+                    "Reloaded credential file {}: {} credentials",
                     file,
                     content.lines.byId().size());
         } catch (CredentialException e) {
             content = new Content(stamp, content.lines);
-            LOG.error("Credentials as last read stay in force until the file is mended: {}", e.getMessage());
+            LOG.error(
+                    "Failed to reload the credential file. The previous credentials stay in effect until it is"
+                            + " fixed: {}",
+                    e.getMessage());
         }
     }
 
@@ -177,9 +180,9 @@ public final class CredentialFile implements Credentials {
             SyncedFiles.replace(target, bytes(changed.lines()));
             SyncedFiles.syncDirectory(directoryOf(target));
             replaceBy(Content.read(file));
-            LOG.debug("Credential file changed under {}", lock);
+            LOG.debug("Changed the credential file while holding lock {}", lock);
         } catch (OverlappingFileLockException e) {
-            throw new CredentialException("credential file " + file + " is being changed already; try again", e);
+            throw new CredentialException("credential file " + file + " is already being changed; try again", e);
         } catch (IOException e) {
             throw new CredentialException("cannot change credential file " + file + ": " + e, e);
         }
@@ -190,11 +193,15 @@ public final class CredentialFile implements Credentials {
             if (hasPosixPermissions(file)) {
                 var permissions = PosixFilePermissions.toString(Files.getPosixFilePermissions(file));
                 if (!permissions.endsWith("------")) {
-                    LOG.warn("Others than the owner have access to {} ({}): chmod 600 it", file, permissions);
+                    LOG.warn(
+                            "Credential file {} is accessible to users other than its owner ({}). Restrict it"
+                                    + " with chmod 600.",
+                            file,
+                            permissions);
                 }
             }
         } catch (IOException e) {
-            LOG.warn("Cannot tell who has access to {}: {}", file, e.toString());
+            LOG.warn("Failed to check the permissions of credential file {}: {}", file, e.toString());
         }
     }
 

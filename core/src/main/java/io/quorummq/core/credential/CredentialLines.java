@@ -70,7 +70,7 @@ final class CredentialLines {
     CredentialLines with(Credential added) {
         if (byId.containsKey(added.secretId())) {
             throw new CredentialException(
-                    "secretId " + added.secretId() + " exists already in " + source + "; remove it first");
+                    "secretId " + added.secretId() + " already exists in " + source + "; remove it first");
         }
         var more = new ArrayList<>(lines);
         more.add(line(added));
@@ -125,8 +125,8 @@ final class CredentialLines {
         }
         var words = BLANKS.split(text, -1);
         if (words.length < 2) {
-            throw new CredentialException(
-                    source + " line " + number + ": a credential is two words, secretId and secretKey, not 1");
+            throw new CredentialException(source + " line " + number
+                    + ": a credential needs two words, secretId and secretKey, but the line has only one");
         }
         try {
             return credential(words);
@@ -150,8 +150,8 @@ final class CredentialLines {
                 tenant = word.substring(TENANT.length());
             } else {
                 // not shown: it may be a part of a key
-                throw new CredentialException("after the two words secretId and secretKey there may be " + ROLES
-                        + "NAME,NAME, " + TENANT + "NAME and " + OLDER_KEY + "KEY, each once, and nothing else");
+                throw new CredentialException("the two words secretId and secretKey may be followed only by " + ROLES
+                        + "NAME,NAME, " + TENANT + "NAME and " + OLDER_KEY + "KEY, each at most once");
             }
         }
         var read = new Credential(words[0], words[1], olderKey, roles);

@@ -70,7 +70,7 @@ public final class HashedKey {
                     .generateSecret(new PBEKeySpec(password.toCharArray(), salt, iterations, bytes * Byte.SIZE))
                     .getEncoded();
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this Java has no PBKDF2WithHmacSHA1", e);
+            throw new IllegalStateException("this Java runtime does not support PBKDF2WithHmacSHA1", e);
         }
     }
 }

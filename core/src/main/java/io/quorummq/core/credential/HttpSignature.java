@@ -90,7 +90,7 @@ public final class HttpSignature {
             try {
                 mac = Mac.getInstance(method.parameterValue());
             } catch (GeneralSecurityException e) {
-                throw new IllegalStateException("this Java has no " + method.parameterValue(), e);
+                throw new IllegalStateException("this Java runtime does not support " + method.parameterValue(), e);
             }
         }
 
@@ -101,7 +101,7 @@ public final class HttpSignature {
                     mac.init(new SecretKeySpec(key.getBytes(UTF_8), mac.getAlgorithm()));
                     held = key;
                 } catch (GeneralSecurityException e) {
-                    throw new IllegalStateException("a key cannot be used", e);
+                    throw new IllegalStateException("failed to initialize the HMAC with the key", e);
                 }
             }
             return mac.doFinal(text);

@@ -45,7 +45,10 @@ public final class Refusals {
         var now = clock.instant();
         if (!now.isBefore(windowEnd)) {
             if (unlogged > 0) {
-                LOG.warn("{} more {}s were refused in the minute before", unlogged, refused.toLowerCase(Locale.ROOT));
+                LOG.warn(
+                        "{} more {}s were rejected in the previous minute but not logged",
+                        unlogged,
+                        refused.toLowerCase(Locale.ROOT));
             }
             windowEnd = now.plus(WINDOW);
             lines = 0;

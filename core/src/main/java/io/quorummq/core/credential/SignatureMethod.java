@@ -36,7 +36,7 @@ public enum SignatureMethod {
             mac.init(new SecretKeySpec(key, parameterValue));
             return mac.doFinal(text.getBytes(UTF_8));
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this Java has no " + parameterValue, e);
+            throw new IllegalStateException("this Java runtime does not support " + parameterValue, e);
         }
     }
 }

@@ -36,7 +36,8 @@ public final class SignatureMistake {
         var request = new SignedRequest(method, host, parameters);
         var expected = new SignedRequest(method, host, changed(parameters, SignatureMistake::withoutBody))
                 .textToSign(path, LeftOut.NOTHING);
-        return mistake(credential, request, method, host, path, parameters) + "; to be signed was " + expected;
+        return mistake(credential, request, method, host, path, parameters) + "; the expected string to sign is "
+                + expected;
     }
 
     private String mistake(
@@ -50,20 +51,20 @@ public final class SignatureMistake {
         var encoded = changed(parameters, entry -> URLEncoder.encode(entry.getValue(), UTF_8));
         var bareHost = host.replaceFirst(":\\d+$", "");
         var attempts = List.of(
-                new Attempt("by another hash than SignatureMethod says", request, path),
+                new Attempt("with a different algorithm than SignatureMethod specifies", request, path),
                 new Attempt("without the port of the host", new SignedRequest(method, bareHost, parameters), path),
                 new Attempt("with " + otherMethod, new SignedRequest(otherMethod, host, parameters), path),
                 new Attempt("without the path", request, ""),
                 new Attempt("with the path /", request, "/"),
-                new Attempt("with values encoded for the URL", new SignedRequest(method, host, encoded), path));
+                new Attempt("with URL-encoded values", new SignedRequest(method, host, encoded), path));
         for (var attempt : attempts) {
             for (var hash : SignatureMethod.values()) {
                 if (signatures.isMadeOf(credential, attempt.text(), hash, request.signature())) {
-                    return "the key is right, but the text was signed " + attempt.how();
+                    return "the key is correct, but the request was signed " + attempt.how();
                 }
             }
         }
-        return "the secretKey is another one, or another text was signed";
+        return "the secretKey is wrong, or a different string was signed";
     }
 
     private static String withoutBody(Map.Entry<String, String> parameter) {

@@ -65,7 +65,7 @@ public record DurableFile(Path path) {
     }
 
     private Path directory() {
-        return Objects.requireNonNull(path.getParent(), "an absolute path of a file has a parent");
+        return Objects.requireNonNull(path.getParent(), "the absolute path of a file must have a parent");
     }
 
     @Override

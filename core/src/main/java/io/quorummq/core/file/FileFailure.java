@@ -24,19 +24,19 @@ public final class FileFailure {
 
     private static String reason(FileSystemException refused) {
         if (refused instanceof NoSuchFileException) {
-            return "there is no such file or directory";
+            return "no such file or directory";
         }
         if (refused instanceof AccessDeniedException) {
             return "permission denied";
         }
         if (refused instanceof FileAlreadyExistsException) {
-            return "it exists already";
+            return "file already exists";
         }
         if (refused instanceof NotDirectoryException) {
-            return "it is no directory";
+            return "not a directory";
         }
         return refused instanceof DirectoryNotEmptyException
-                ? "it is not empty"
+                ? "directory not empty"
                 : refused.getClass().getSimpleName();
     }
 }

@@ -104,7 +104,7 @@ public final class TextFile {
         private final String text;
 
         NoTextException(Charset charset, long line, Throwable cause) {
-            text = "line " + line + " is not text in " + charset + ": save it as UTF-8";
+            text = "line " + line + " is not valid " + charset + " text: save it as UTF-8";
             initCause(cause);
         }
 

@@ -9,7 +9,7 @@ public record DeduplicationId(String value) {
     /** Refuses what is not valid. */
     public DeduplicationId {
         if (!isValid(value)) {
-            throw new IllegalArgumentException("not a deduplication id: " + value);
+            throw new IllegalArgumentException("invalid deduplication id: " + value);
         }
     }
 

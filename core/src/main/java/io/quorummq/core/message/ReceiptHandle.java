@@ -11,7 +11,7 @@ public record ReceiptHandle(long value) {
     /** Refuses a negative number: a handle has 63 bits. */
     public ReceiptHandle {
         if (value < 0) {
-            throw new IllegalArgumentException("a receipt handle is not negative: " + value);
+            throw new IllegalArgumentException("a receipt handle must not be negative: " + value);
         }
     }
 

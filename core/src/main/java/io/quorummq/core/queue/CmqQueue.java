@@ -122,7 +122,7 @@ public final class CmqQueue {
     private void requireRewind() {
         queues.require(broker, Permission.RECEIVE, queue.name());
         if (queue.attributes().rewind().isZero()) {
-            throw CmqError.REWIND_OFF.because("rewindSeconds", 0, "a queue with more");
+            throw CmqError.REWIND_OFF.because("rewindSeconds", 0, "a queue with rewindSeconds greater than 0");
         }
     }
 

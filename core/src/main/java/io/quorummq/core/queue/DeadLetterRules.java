@@ -19,7 +19,7 @@ final class DeadLetterRules {
         var name = policy.get().target().in(source.tenant());
         var found = QueueNames.among(all, name);
         if (found.map(QueueRecord::name).orElse(name).equals(source) || (found.isEmpty() && name.matches(source))) {
-            throw CmqError.DEAD_LETTER_NESTED.because("deadLetterQueue", name, "another queue than the source");
+            throw CmqError.DEAD_LETTER_NESTED.because("deadLetterQueue", name, "a queue other than the source queue");
         }
         var target = found.orElseThrow(() -> CmqError.DEAD_LETTER_QUEUE_NOT_FOUND.because("deadLetterQueue", name));
         if (target.attributes().deadLetterPolicy().isPresent()) {

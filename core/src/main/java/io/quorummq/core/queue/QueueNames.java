@@ -49,7 +49,8 @@ final class QueueNames {
         broker.find(name).ifPresent(found -> {
             throw found.name().equals(name)
                     ? CmqError.QUEUE_EXISTS.because("queueName", name)
-                    : CmqError.QUEUE_EXISTS.because("queueName", name, "another name, since there is " + found.name());
+                    : CmqError.QUEUE_EXISTS.because(
+                            "queueName", name, "a different name, because " + found.name() + " already exists");
         });
         broker.inTheWay(name).ifPresent(other -> {
             throw taken(name, other);
@@ -63,6 +64,7 @@ final class QueueNames {
     }
 
     private static CmqException taken(QueueName name, String other) {
-        return CmqError.QUEUE_EXISTS.because("queueName", name, "another name, since this one is that of " + other);
+        return CmqError.QUEUE_EXISTS.because(
+                "queueName", name, "a different name, because this one is that of " + other);
     }
 }

@@ -103,7 +103,9 @@ public final class Queues {
         return broker().tenants()
                 .filter(this::isOperator)
                 .orElseThrow(() -> CmqError.NO_PERMISSION.because(
-                        "SecretId", account.orElse(""), "one of the default tenant that has the permission manage"));
+                        "SecretId",
+                        account.orElse(""),
+                        "a credential of the default tenant that has the manage permission"));
     }
 
     private boolean isOperator(Tenants tenants) {
@@ -257,15 +259,15 @@ public final class Queues {
                 throw CmqError.DEAD_LETTER_TARGET_IN_USE.because(
                         "queueName",
                         queue.name(),
-                        "a queue that gets no dead letters; this one gets those of "
+                        "a queue that is not a dead-letter queue; this one receives the dead letters" + " of "
                                 + sources.get(0).name());
             }
             pushingTo(broker.topics(), queue.name()).ifPresent(subscription -> {
                 throw CmqError.DEAD_LETTER_TARGET_IN_USE.because(
                         "queueName",
                         queue.name(),
-                        "a queue that gets no dead letters; this one gets those of the subscription "
-                                + subscription.name() + " to topic " + subscription.topic());
+                        "a queue that is not a dead-letter queue; this one receives the dead letters"
+                                + " of subscription " + subscription.name() + " to topic " + subscription.topic());
             });
             return broker.delete(queue);
         });

@@ -32,7 +32,7 @@ public record TimeFigures(
         delayed = Map.copyOf(delayed);
         delivered = List.copyOf(delivered);
         if (delayed.size() != Horizon.values().length) {
-            throw new IllegalArgumentException("not every horizon is there: " + delayed);
+            throw new IllegalArgumentException("the counts must include every horizon: " + delayed);
         }
     }
 

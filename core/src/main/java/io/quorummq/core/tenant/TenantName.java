@@ -19,7 +19,7 @@ public record TenantName(String value) {
     public TenantName {
         if (!isValid(value)) {
             throw CmqError.OUT_OF_RANGE.because(
-                    "tenant", value, "1 to 32 small letters, digits and hyphens, beginning with a letter");
+                    "tenant", value, "1 to 32 lowercase letters, digits and hyphens, beginning with a letter");
         }
     }
 

@@ -267,7 +267,7 @@ public final class FewAwakePool extends AbstractExecutorService {
             try {
                 task.run();
             } catch (RuntimeException | Error e) {
-                LOG.error("A task failed", e);
+                LOG.error("Uncaught exception in a thread pool task", e);
             }
         }
     }

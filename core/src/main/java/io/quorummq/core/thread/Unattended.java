@@ -47,7 +47,7 @@ public final class Unattended {
         try {
             work.run();
         } catch (RuntimeException | Error e) {
-            log().error("Work that nobody waits for failed", e);
+            log().error("A background task failed", e);
         }
     }
 }

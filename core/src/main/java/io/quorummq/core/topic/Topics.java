@@ -46,7 +46,8 @@ public final class Topics {
         var bytes = checkedBytes(maxMessageBytes.orElse(Math.min(MESSAGE_BYTES_DEFAULT, limits.messageBytes())));
         return account.inTurn(() -> {
             broker.find(name).ifPresent(found -> {
-                throw CmqError.TOPIC_EXISTS.because("topicName", name, "another name, since there is " + found.name());
+                throw CmqError.TOPIC_EXISTS.because(
+                        "topicName", name, "a different name, because " + found.name() + " already exists");
             });
             var topics = all().count();
             if (topics >= TOPICS_MAX) {
@@ -157,7 +158,9 @@ public final class Topics {
                     .findAny()
                     .ifPresent(found -> {
                         throw CmqError.SUBSCRIPTION_EXISTS.because(
-                                "subscriptionName", name, "another name, since there is " + found.name());
+                                "subscriptionName",
+                                name,
+                                "a different name, because " + found.name() + " already exists");
                     });
             if (others.size() >= SUBSCRIPTIONS_MAX) {
                 throw CmqError.TOO_MANY_SUBSCRIPTIONS.because(
@@ -184,7 +187,10 @@ public final class Topics {
             var moved = checked(target.apply(now.target()));
             if (!moved.getClass().equals(now.target().getClass())) {
                 throw CmqError.PARAMETERS_ERROR.because(
-                        "endpoint", moved.endpoint(), "one of the same protocol; subscribe anew for another");
+                        "endpoint",
+                        moved.endpoint(),
+                        "an endpoint with the same protocol; create a new subscription to use a"
+                                + " different protocol");
             }
             return broker.update(now, moved, changed);
         });
@@ -269,11 +275,13 @@ public final class Topics {
     private static void requireType(Topic topic, SubscriptionFilter filter) {
         if (topic.filterType() == FilterType.ROUTING_KEY && !(filter instanceof SubscriptionFilter.ByRoutingKey)) {
             throw CmqError.LACKS_BINDING_KEY.because(
-                    "topicName", topic.name(), "subscriptions with a bindingKey, since it filters by routing keys");
+                    "topicName",
+                    topic.name(),
+                    "subscriptions with a bindingKey, because the topic filters by routing keys");
         }
         if (topic.filterType() == FilterType.TAGS && filter instanceof SubscriptionFilter.ByRoutingKey) {
             throw CmqError.PARAMETERS_ERROR.because(
-                    "topicName", topic.name(), "subscriptions with filterTag alone, since it filters by tags");
+                    "topicName", topic.name(), "subscriptions with only filterTag, because the topic filters by tags");
         }
     }
 

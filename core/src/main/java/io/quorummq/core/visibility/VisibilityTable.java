@@ -67,7 +67,7 @@ public final class VisibilityTable<R> {
     public synchronized boolean hide(R message, long messageId, boolean paged, long bytes, long scheduledAt, long now) {
         var entry = entries.get(messageId);
         if (entry != null && entry.message != null) {
-            throw new IllegalStateException("message " + messageId + " is hidden already");
+            throw new IllegalStateException("message " + messageId + " is already hidden");
         }
         if (entry != null && entry.isClaimed) {
             entry.hold(message, paged, bytes);

@@ -42,9 +42,9 @@ final class ArtemisFileTest {
 
         assertThat(configuration.warnings())
                 .hasSize(2)
-                .anySatisfy(warning -> assertThat(warning).contains("HORNETQ").endsWith("nothing is left: hornetq"))
-                .anySatisfy(
-                        warning -> assertThat(warning).startsWith("passed over").contains("journal-type, "));
+                .anySatisfy(warning -> assertThat(warning).contains("HORNETQ").endsWith("no other protocol: hornetq"))
+                .anySatisfy(warning ->
+                        assertThat(warning).startsWith("ignored settings").contains("journal-type, "));
         assertThat(configuration.acceptors())
                 .extracting(Acceptor::name)
                 .containsExactly("artemis", "amqp", "stomp", "mqtt");
@@ -131,7 +131,7 @@ final class ArtemisFileTest {
                 .hasMessageContaining("--port-offset");
         assertThatThrownBy(() ->
                         new AcceptorPlaces(Map.of("quorummq.acceptors.offset", "4000")::get).applyTo(configuration))
-                .hasMessageContaining("'artemis' 65616")
+                .hasMessageContaining("'artemis' to port 65616")
                 .hasMessageContaining("1 to 65535");
     }
 }

@@ -56,19 +56,19 @@ final class ConfigurationCheckTest {
     @ParameterizedTest(name = "{1}")
     @CsvSource(delimiter = '|', quoteCharacter = '\0', textBlock = """
             <max-disk-usage>90      | <max-disk-usage>900               | between 0 and 100
-            <max-disk-usage>90      | <max-disk-usage>ninety            | is 'ninety'; allowed: a whole number
+            <max-disk-usage>90      | <max-disk-usage>ninety            | is 'ninety'; allowed: an integer
             <journal-min-files>2    | <journal-min-files>0              | must be greater than 0
-            <disk-scan-period>      | <min-disk-free>10%</min-disk-free><disk-scan-period> | <min-disk-free>: '10%' is no size
-            <page-size-bytes>10M    | <page-size-bytes>lots             | 'lots' is no size; allowed: a number of bytes
+            <disk-scan-period>      | <min-disk-free>10%</min-disk-free><disk-scan-period> | <min-disk-free>: '10%' is not a valid size
+            <page-size-bytes>10M    | <page-size-bytes>lots             | 'lots' is not a valid size; allowed: a number of bytes
             <journal-min-files>     | <journal-mini-files>3</journal-mini-files><journal-min-files> | <journal-mini-files> is not allowed here; allowed: journal-min-files
             <persistence-enabled>true | <persistence-enabled>TRUE         | is 'TRUE'; allowed: true or false
             policy>HALT             | policy>STOP                       | HALT
             <queue name="DLQ" />    | <queue nom="DLQ" />               | 'nom' is not allowed
-            protocols=MQTT;         | protocols=MQTT5;                  | protocol MQTT5 is not here; there are: [AMQP, CORE
-            protocols=MQTT;         | sslEnabled=true;keyStorePath=gone.p12; | there is no readable key store gone.p12, its keyStorePath
-            protocols=MQTT;         | sslEnabled=true;trustStorePath=gone.p12; | there is no readable key store gone.p12, its trustStorePath
-            <name>0.0.0.0</name>    | <name>a</name><security-enabled>false</security-enabled> | every client has to log in
-            <name>0.0.0.0</name>    | <name>a</name><broker-plugins><broker-plugin class-name="com.example.No"/></broker-plugins> | there is no class com.example.No
+            protocols=MQTT;         | protocols=MQTT5;                  | protocol MQTT5 is not available; available protocols: [AMQP, CORE
+            protocols=MQTT;         | sslEnabled=true;keyStorePath=gone.p12; | key store gone.p12 (keyStorePath) does not exist
+            protocols=MQTT;         | sslEnabled=true;trustStorePath=gone.p12; | key store gone.p12 (trustStorePath) does not exist
+            <name>0.0.0.0</name>    | <name>a</name><security-enabled>false</security-enabled> | every client must authenticate
+            <name>0.0.0.0</name>    | <name>a</name><broker-plugins><broker-plugin class-name="com.example.No"/></broker-plugins> | class com.example.No was not found
             """)
     void aFaultIsNamedWithItsLineAndWhatIsAllowed(String from, String to, String words) throws IOException {
         change(from, to);
@@ -114,10 +114,10 @@ final class ConfigurationCheckTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '\0', textBlock = """
             </core>              | </cor>                                   | must be terminated by the matching end-tag
-            </addresses>         | </addresses><xi:include href="x.xml"/>   | there is no file
-            </addresses>         | </addresses><xi:include href="http://localhost/x.xml"/> | allowed: a file of this machine
-            </addresses>         | </addresses><xi:include href="broker.xml" xpointer="x"/> | takes a whole XML file
-            </addresses>         | </addresses><xi:include href="broker.xml"/> | perhaps in a circle
+            </addresses>         | </addresses><xi:include href="x.xml"/>   | x.xml does not exist
+            </addresses>         | </addresses><xi:include href="http://localhost/x.xml"/> | allowed: a local file
+            </addresses>         | </addresses><xi:include href="broker.xml" xpointer="x"/> | only include a whole XML file
+            </addresses>         | </addresses><xi:include href="broker.xml"/> | circular include
             """)
     void whatCannotBeReadAtAllIsOneLineToo(String from, String to, String words) {
         change(from, to);

@@ -70,7 +70,7 @@ class DeclaredQueuesTest {
                     .filteredOn(line -> line.contains("orders"))
                     .singleElement()
                     .asString()
-                    .startsWith("Queue orders is anycast, but broker.xml declares it as multicast: it stays anycast");
+                    .startsWith("Queue orders is anycast, but broker.xml declares it as multicast. It stays anycast");
             try (var clients = new Clients(engine)) {
                 assertThat(clients.receive(Protocol.CORE, "orders")).isEqualTo("0");
                 assertThat(clients.receive(Protocol.AMQP, "orders")).isEqualTo("1");
@@ -97,7 +97,7 @@ class DeclaredQueuesTest {
                     .filteredOn(line -> line.contains("orders"))
                     .singleElement()
                     .asString()
-                    .startsWith("Queue orders was multicast and becomes anycast");
+                    .startsWith("Changing queue orders from multicast to anycast");
             try (var clients = new Clients(engine)) {
                 assertThat(clients.receive(Protocol.AMQP, "orders")).isEqualTo("published");
             }

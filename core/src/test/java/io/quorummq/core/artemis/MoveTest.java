@@ -151,7 +151,7 @@ final class MoveTest {
 
         assertThat(done)
                 .extracting(Move::moved, Move::skipped, Move::problem)
-                .containsExactly(80L, 40L, "there is no queue other");
+                .containsExactly(80L, 40L, "queue other does not exist");
         assertThat(takeAll("orders", 40)).containsExactlyInAnyOrderElementsOf(numbers(0, 40));
         assertThat(counts("com.acme"))
                 .extracting(Counts::visible, Counts::deadLettered)

@@ -292,7 +292,7 @@ class QueueNamesTest {
         try (var session = clients.session(Protocol.CORE)) {
             assertThatThrownBy(() -> session.unsubscribe("ord"))
                     .isInstanceOf(JMSException.class)
-                    .hasMessageContaining("ord is a queue and no subscription");
+                    .hasMessageContaining("ord is a queue, not a subscription");
         }
 
         assertThat(clients.receive(Protocol.AMQP, "ord")).isEqualTo("of JMS");

@@ -165,7 +165,8 @@ class RejectionTest {
         fill(Protocol.CORE, queue, "unwanted");
         var gate = engine.gate(queue);
 
-        assertThatThrownBy(() -> gate.sendMessagesToDeadLetterAddress(null)).hasMessageContaining("no dead letters");
+        assertThatThrownBy(() -> gate.sendMessagesToDeadLetterAddress(null))
+                .hasMessageContaining("no dead-letter queue");
 
         assertIsThere(queue, 1);
         assertThat(gate.getDeliveringCount()).isZero();

@@ -182,8 +182,10 @@ class TopicTest {
             session.createConsumer(session.createTopic("mixed"));
             engine.featureLevel(FeatureLevel.ROLES);
 
-            assertThatThrownBy(() -> topics.create("early")).hasMessageContaining("once every node of the cluster");
-            assertThatThrownBy(() -> topics.subscribeHttp("mixed", "hook")).hasMessageContaining("once every node");
+            assertThatThrownBy(() -> topics.create("early"))
+                    .hasMessageContaining("only after every node of the cluster");
+            assertThatThrownBy(() -> topics.subscribeHttp("mixed", "hook"))
+                    .hasMessageContaining("only after every node");
             assertThat(engine.broker().topics().find(new TopicName("early"))).isEmpty();
         } finally {
             engine.featureLevel(Integer.MAX_VALUE);

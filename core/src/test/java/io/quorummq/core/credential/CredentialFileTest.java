@@ -46,7 +46,7 @@ final class CredentialFileTest {
         assertThatThrownBy(this::create)
                 .isInstanceOf(CredentialException.class)
                 .hasMessageContaining(file().toString())
-                .hasMessageContaining("exists already");
+                .hasMessageContaining("already exists");
     }
 
     @Test
@@ -82,7 +82,7 @@ final class CredentialFileTest {
 
         assertThatThrownBy(() -> credentials.add(new Credential("AKIDfirst", "other")))
                 .isInstanceOf(CredentialException.class)
-                .hasMessageContaining("AKIDfirst exists already");
+                .hasMessageContaining("AKIDfirst already exists");
         assertThatThrownBy(() -> credentials.remove("AKIDother"))
                 .isInstanceOf(CredentialException.class)
                 .hasMessageContaining("AKIDother is unknown");
@@ -91,9 +91,9 @@ final class CredentialFileTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            AKIDone                          | line 2: a credential is two words
-            AKIDone key more                 | line 2: after the two words secretId and secretKey there may be roles=
-            AKIDone key roles=a roles=b      | line 2: after the two words
+            AKIDone                          | line 2: a credential needs two words
+            AKIDone key more                 | line 2: the two words secretId and secretKey may be followed only by roles=
+            AKIDone key roles=a roles=b      | line 2: the two words secretId and secretKey may be followed only by
             AKIDone key older-key=kéy        | line 2: the secretKey of AKIDone is not allowed
             AKID#one key                     | line 2: secretId "AKID#one" is not allowed
             AKIDone kéy                      | line 2: the secretKey of AKIDone is not allowed

@@ -32,7 +32,7 @@ final class SignatureMistakeTest {
     void aRightKeyAndAnotherTextAreToldApartFromAWrongKey(String method, String host, String path, String mistake) {
         sign(CREDENTIAL, method, host, path);
 
-        assertThat(explained()).startsWith("the key is right, but the text was signed " + mistake + ";");
+        assertThat(explained()).startsWith("the key is correct, but the request was signed " + mistake + ";");
     }
 
     @Test
@@ -42,7 +42,7 @@ final class SignatureMistakeTest {
         // signed by SHA-1, whatever the parameter says
         parameters.put("Signature", sha1(text));
 
-        assertThat(explained()).startsWith("the key is right, but the text was signed by another hash");
+        assertThat(explained()).startsWith("the key is correct, but the request was signed with a different algorithm");
     }
 
     @Test
@@ -50,7 +50,7 @@ final class SignatureMistakeTest {
         sign(new Credential("AKIDone", "another-key"), "POST", "broker:8080", PATH);
 
         assertThat(explained())
-                .isEqualTo("the secretKey is another one, or another text was signed; to be signed was"
+                .isEqualTo("the secretKey is wrong, or a different string was signed; the expected string to sign is"
                         + " POSTbroker:8080/v2/index.php?Action=SendMessage&SecretId=AKIDone&msgBody=…");
     }
 

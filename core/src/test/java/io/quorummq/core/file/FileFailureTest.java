@@ -19,8 +19,8 @@ final class FileFailureTest {
         var missing = directory.resolve("missing");
         var file = Files.createFile(directory.resolve("file"));
 
-        assertThat(text(() -> Files.size(missing))).isEqualTo(missing + ": there is no such file or directory");
-        assertThat(text(() -> Files.createFile(file))).isEqualTo(file + ": it exists already");
+        assertThat(text(() -> Files.size(missing))).isEqualTo(missing + ": no such file or directory");
+        assertThat(text(() -> Files.createFile(file))).isEqualTo(file + ": file already exists");
         assertThat(text(() -> Files.createDirectory(file.resolve("below"))))
                 .isEqualTo(file + "/below: Not a directory");
         assertThat(FileFailure.text(new IOException("broken"))).isEqualTo("broken");

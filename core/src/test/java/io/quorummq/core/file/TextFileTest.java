@@ -53,7 +53,7 @@ final class TextFileTest {
 
         assertThatThrownBy(() -> TextFile.read(file))
                 .isInstanceOf(CharacterCodingException.class)
-                .hasMessage("line 3 is not text in UTF-8: save it as UTF-8");
+                .hasMessage("line 3 is not valid UTF-8 text: save it as UTF-8");
     }
 
     @Test

@@ -72,8 +72,8 @@ final class EmbeddedNode {
         } catch (LinkageError e) {
             next.close(); // a node does so itself after an exception alone
             throw new IllegalStateException(
-                    "the test's class path has another version of a library than QuorumMQ needs; under Spring Boot"
-                            + " set jetty.version as docs/testing.md says: " + e,
+                    "the test's class path contains a library version that is incompatible with"
+                            + " QuorumMQ; with Spring Boot, set jetty.version as described in docs/testing.md: " + e,
                     e);
         }
         node = next;

@@ -45,7 +45,8 @@ public final class QuorumMqCluster extends QuorumMqExtension {
     public ClusterNode leader() {
         var alive = nodes().stream().filter(ClusterNode::isAlive).toList();
         if (alive.size() <= nodes().size() / 2) {
-            throw new IllegalStateException("no node can lead: of " + nodes() + " only " + alive + " run");
+            throw new IllegalStateException(
+                    "no leader can be elected: of the nodes " + nodes() + ", only " + alive + " are running");
         }
         var local = opened(cluster);
         return nodes().get(local.nodes().indexOf(unchecked(() -> local.awaitLeader(WAIT_MAX))));
@@ -78,7 +79,7 @@ public final class QuorumMqCluster extends QuorumMqExtension {
 
     private LocalNode own(ClusterNode node) {
         if (!nodes().contains(node)) {
-            throw new IllegalArgumentException("node " + node + " is of another cluster; allowed: one of nodes()");
+            throw new IllegalArgumentException("node " + node + " belongs to another cluster; allowed: one of nodes()");
         }
         return node.process();
     }

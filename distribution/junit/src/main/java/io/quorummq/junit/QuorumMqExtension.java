@@ -165,9 +165,9 @@ public abstract sealed class QuorumMqExtension
     /** What is there only while tests run. */
     <T> T opened(@Nullable T part) {
         if (part == null) {
-            throw new IllegalStateException(
-                    "this " + getClass().getSimpleName() + " does not run: put it into a field with @RegisterExtension,"
-                            + " a static one if @BeforeAll or a constructor needs it");
+            throw new IllegalStateException("this " + getClass().getSimpleName()
+                    + " is not running: declare it in a field annotated with @RegisterExtension, and"
+                    + " make the field static if @BeforeAll or a constructor uses it");
         }
         return part;
     }

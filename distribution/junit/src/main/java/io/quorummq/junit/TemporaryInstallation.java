@@ -66,7 +66,7 @@ final class TemporaryInstallation implements AutoCloseable {
         try (var resource = TemporaryInstallation.class.getResourceAsStream(name)) {
             if (resource == null) {
                 throw new IOException(
-                        "io/quorummq/junit/" + name + " is not on the class path: Maven puts it into the jar");
+                        "io/quorummq/junit/" + name + " is not on the class path: the Maven build adds it to the JAR");
             }
             var file = directory.resolve(name);
             PathUtils.createParentDirectories(file);

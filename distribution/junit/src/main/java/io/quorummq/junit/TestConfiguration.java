@@ -30,7 +30,7 @@ record TestConfiguration(List<UnaryOperator<String>> edits) {
             var text = Files.readString(file);
             var edited = edit.apply(text);
             if (edited.equals(text)) {
-                throw new IllegalArgumentException("withBrokerXml: the edit changes nothing in this text:\n" + text);
+                throw new IllegalArgumentException("withBrokerXml: the edit did not change this text:\n" + text);
             }
             Files.writeString(file, edited);
         }

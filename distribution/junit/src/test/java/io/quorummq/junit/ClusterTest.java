@@ -47,7 +47,7 @@ final class ClusterTest {
                 .map(ReceivedMessage::body)
                 .contains("ADAPTER", "QPID", "CORE", "CLASSIC");
         cluster.kill(first);
-        assertThatThrownBy(cluster::leader).hasMessageStartingWith("no node can lead");
+        assertThatThrownBy(cluster::leader).hasMessageStartingWith("no leader can be elected");
     }
 
     @AfterAll

@@ -92,7 +92,7 @@ final class LifetimeTest {
     void anEditThatFindsNothingIsRefused() {
         var broker = new QuorumMqBroker().withBrokerXml(xml -> xml.replace("<misspelled>", ""));
 
-        assertThatThrownBy(() -> broker.acquire("test")).hasMessageContaining("the edit changes nothing");
+        assertThatThrownBy(() -> broker.acquire("test")).hasMessageContaining("the edit did not change");
     }
 
     @Test

@@ -63,7 +63,8 @@ public final class AdminResource {
                 .orElseGet(() -> answer(
                         Status.FORBIDDEN,
                         TEXT,
-                        "'public-metrics' is false here: ask for /metrics/private, with a login.\n"));
+                        "'public-metrics' is false on this node. Request /metrics/private with"
+                                + " credentials instead.\n"));
     }
 
     /** Those that the credential of the request may see. */

@@ -108,7 +108,7 @@ public final class AdminServer implements AutoCloseable {
             } catch (IOException e) {
                 throw new ConfigurationException(
                         "admin: cannot listen on " + uri(secure, true).getAuthority() + ": "
-                                + Objects.requireNonNullElse(e.getCause(), e).getMessage() + "; move 'https-port' of "
+                                + Objects.requireNonNullElse(e.getCause(), e).getMessage() + "; change 'https-port' of "
                                 + AdminPlugin.class.getName(),
                         e);
             }

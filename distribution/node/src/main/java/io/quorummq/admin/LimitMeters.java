@@ -31,7 +31,8 @@ final class LimitMeters {
         for (var usage : usages) {
             var tags = Tags.of("limit", usage.limit().key());
             meters.add(Gauge.builder("quorummq.limit.used", usage, LimitUsage::used)
-                    .description("Usage of a resource limit; for a limit on one connection or transaction, the highest")
+                    .description("Usage of a resource limit; for a per-connection or per-transaction limit, the"
+                            + " highest usage")
                     .tags(tags)
                     .register(registry));
             meters.add(Gauge.builder("quorummq.limit.max", usage, LimitUsage::max)
@@ -39,7 +40,7 @@ final class LimitMeters {
                     .tags(tags)
                     .register(registry));
             meters.add(FunctionCounter.builder("quorummq.limit.rejections", usage, LimitUsage::rejections)
-                    .description("Times that a resource limit was enforced since this node became the leader")
+                    .description("Number of times a resource limit was enforced since this node became the leader")
                     .tags(tags)
                     .register(registry));
         }

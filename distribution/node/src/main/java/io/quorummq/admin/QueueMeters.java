@@ -31,13 +31,13 @@ final class QueueMeters {
     QueueMeters(MeterRegistry registry) {
         this.registry = registry;
         queues = MultiGauge.builder("quorummq.queues")
-                .description("Durable queues and subscriptions")
+                .description("Number of durable queues and subscriptions")
                 .register(registry);
         omitted = MultiGauge.builder("quorummq.queues.omitted")
-                .description("Queues that have no metrics of their own")
+                .description("Number of queues for which no per-queue metrics are reported")
                 .register(registry);
         connections = MultiGauge.builder("quorummq.connections")
-                .description("Connections of all protocols but CMQ's")
+                .description("Number of client connections, excluding those of the CMQ API")
                 .register(registry);
     }
 
@@ -85,9 +85,11 @@ final class QueueMeters {
     /** One queue with its meters. */
     private final class Shown {
         private static final String DEPTH =
-                "Messages of a queue by state: visible, leased, delayed; and, of all these, how many lie on pages";
+                "Messages in a queue by state (visible, leased, delayed); the state paged counts how"
+                        + " many of these are in page files";
         private static final String MOVED =
-                "Messages that came into a queue (added) and left it by consumers (acknowledged) since the start";
+                "Messages added to a queue (added) and acknowledged by its consumers (acknowledged)"
+                        + " since the broker started";
 
         private final String queue;
         private final List<Meter> meters = new ArrayList<>();
@@ -99,20 +101,29 @@ final class QueueMeters {
             gauge("quorummq.queue.messages", DEPTH, Counts::leased, "state", "leased");
             gauge("quorummq.queue.messages", DEPTH, Counts::delayed, "state", "delayed");
             gauge("quorummq.queue.messages", DEPTH, Counts::paged, "state", "paged");
-            gauge("quorummq.queue.consumers", "Consumers of a queue; waiting CMQ callers are one", Counts::consumers);
+            gauge(
+                    "quorummq.queue.consumers",
+                    "Consumers of a queue; all waiting CMQ callers count as one consumer",
+                    Counts::consumers);
             gauge(
                     "quorummq.queue.oldest.message.age.seconds",
-                    "How long the first visible message has waited",
+                    "Time that the first visible message has been waiting in the queue",
                     all -> all.age(now) / 1000.0);
-            counter("quorummq.queue.added", "Messages that came into a queue since this node leads", Counts::added);
+            counter(
+                    "quorummq.queue.added",
+                    "Messages added to a queue since this node became the leader",
+                    Counts::added);
             counter(
                     "quorummq.queue.acknowledged",
-                    "Messages that consumers took out of a queue for good since this node leads",
+                    "Messages acknowledged by consumers since this node became the leader",
                     Counts::acknowledged);
-            counter("quorummq.queue.expired", "Messages that grew too old since this node leads", Counts::expired);
+            counter(
+                    "quorummq.queue.expired",
+                    "Messages that expired since this node became the leader",
+                    Counts::expired);
             counter(
                     "quorummq.queue.dead.lettered",
-                    "Messages that a queue gave up since this node leads",
+                    "Messages dead-lettered or discarded by a queue since this node became the leader",
                     Counts::deadLettered);
             // the first release has two of the counters as gauges
             gauge("quorummq.queue.moved", MOVED, Counts::added, "state", "added");

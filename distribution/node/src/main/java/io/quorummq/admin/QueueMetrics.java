@@ -23,7 +23,7 @@ final class QueueMetrics implements AutoCloseable {
     private final QueueMeters queues = new QueueMeters(registry);
     private final TenantMeters tenants = new TenantMeters(registry);
     private final MultiGauge others = MultiGauge.builder("quorummq.other.queue.messages")
-            .description("Messages of a stored queue that CMQ callers do not see, such as a subscription")
+            .description("Messages in a durable queue that is not visible to CMQ callers, such as a subscription")
             .register(registry);
 
     /** Of all tenants. Like the others, empty on a node that does not lead. */

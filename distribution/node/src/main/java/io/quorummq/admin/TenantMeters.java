@@ -37,16 +37,20 @@ final class TenantMeters {
             gauge("quorummq.tenant.messages", "Messages in all queues of a tenant", tags, figures.messages());
             figures.used()
                     .forEach((quota, used) -> gauge(
-                            "quorummq.tenant.used", "What a tenant has", tags.and("resource", quota.noun()), used));
+                            "quorummq.tenant.used",
+                            "Current usage of a resource by a tenant",
+                            tags.and("resource", quota.noun()),
+                            used));
             figures.tenant()
                     .limits()
                     .forEach((quota, limit) -> gauge(
                             "quorummq.tenant.limit",
-                            "What a tenant may have, or do in a second",
+                            "Quota of a tenant for a resource; for rate limits, per second",
                             tags.and("resource", quota.noun()),
                             limit));
             shown.add(FunctionCounter.builder("quorummq.tenant.throttled", figures, Tenants.Figures::throttled)
-                    .description("Requests and messages that a tenant's rates refused since this node leads")
+                    .description("Requests and messages rejected by a tenant's rate limits since this node became"
+                            + " the leader")
                     .tags(tags)
                     .register(registry));
         }

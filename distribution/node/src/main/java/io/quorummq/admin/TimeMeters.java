@@ -46,7 +46,7 @@ final class TimeMeters {
         try {
             return Optional.of(broker.timeFigures());
         } catch (RuntimeException e) {
-            LOG.debug("The broker gave no figures; it may just be closing", e);
+            LOG.debug("Failed to read delay and lease statistics from the broker; it may be shutting down", e);
             return Optional.empty();
         }
     }
@@ -55,16 +55,17 @@ final class TimeMeters {
         for (var horizon : Horizon.values()) {
             add(gauge("quorummq.delayed.messages", now -> now.delayed(horizon))
                     .tag("horizon", horizon.label())
-                    .description(
-                            "Delayed messages of all queues by when they are due: kept in memory, or on pages and due"
-                                    + " within this time")
+                    .description("Delayed messages of all queues by due time: held in memory, or paged and"
+                            + " due within the given horizon")
                     .register(registry));
         }
         add(gauge("quorummq.delayed.next.seconds", TimeMeters::secondsUntilNext)
-                .description("Until the next delayed message is due; negative if it is overdue, NaN if there is none")
+                .description("Time until the next delayed message is due; negative if it is overdue, NaN if there"
+                        + " is none")
                 .register(registry));
         add(gauge("quorummq.delayed.counted", now -> now.counted() ? 1 : 0)
-                .description("1 when all that an earlier broker left on pages is counted, 0 while that is going on")
+                .description("1 once all delayed messages paged by a previous leader have been counted, 0 while"
+                        + " counting is in progress")
                 .register(registry));
         for (var i = 0; i < first.delivered().size(); i++) {
             var lateness = i;
@@ -72,21 +73,22 @@ final class TimeMeters {
                             "quorummq.delayed.delivered",
                             now -> now.delivered().get(lateness).messages())
                     .tag("late", late(first.delivered().get(i).lateAtMost()))
-                    .description("Delayed messages that became visible, by how late: up to this, and more than the next"
-                            + " lower one")
+                    .description("Delayed messages that became visible, by lateness: at most the label's value and"
+                            + " more than the next lower value")
                     .register(registry));
         }
         add(counter("quorummq.delayed.moves", TimeFigures::moves)
                 .description("Delayed messages that were moved from one bucket to another")
                 .register(registry));
         add(gauge("quorummq.leases", now -> now.leases().messages())
-                .description("Messages of all queues that CMQ callers have received, not deleted, and still own")
+                .description("Messages of all queues that CMQ callers have received but not deleted, and whose"
+                        + " lease has not expired")
                 .register(registry));
         add(gauge("quorummq.leases.bytes", now -> now.leases().bytes())
-                .description("Memory that leased messages take")
+                .description("Memory used by leased messages")
                 .register(registry));
         add(counter("quorummq.leases.expired", now -> now.leases().expired())
-                .description("Leases that ran out")
+                .description("Leases that expired")
                 .register(registry));
     }
 

@@ -53,7 +53,7 @@ public record CertificateAnswer(String key, String until) {
             return KeyFactory.getInstance("EC")
                     .generatePublic(new X509EncodedKeySpec(Base64.getDecoder().decode(key)));
         } catch (GeneralSecurityException e) {
-            throw new IllegalArgumentException("no public key: " + e.getMessage(), e);
+            throw new IllegalArgumentException("invalid public key: " + e.getMessage(), e);
         }
     }
 }

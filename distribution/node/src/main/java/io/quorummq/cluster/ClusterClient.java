@@ -78,8 +78,8 @@ public final class ClusterClient {
                     absent.add(name + ": " + cause.getMessage());
                 } else {
                     throw new ClusterException(
-                            name + " did not answer, so nobody can tell whether it was done: see 'quorummq cluster"
-                                    + " status' (" + cause.getMessage() + ")",
+                            name + " did not respond, so the outcome of the request is unknown: check"
+                                    + " 'quorummq cluster status' (" + cause.getMessage() + ")",
                             false,
                             cause);
                 }
@@ -92,9 +92,9 @@ public final class ClusterClient {
             throw refusal;
         }
         throw new ClusterException(
-                "no node of the cluster answers: " + String.join("; ", absent),
+                "no node of the cluster responded: " + String.join("; ", absent),
                 false,
-                new IllegalStateException("no answer"));
+                new IllegalStateException("no response"));
     }
 
     private static <T> T read(String name, byte[] answer, Function<byte[], T> reader) {
@@ -102,7 +102,7 @@ public final class ClusterClient {
             return reader.apply(answer);
         } catch (IllegalArgumentException e) {
             throw new ClusterException(
-                    name + " answered what this version does not understand: " + e.getMessage(), false, e);
+                    name + " sent a response that this version cannot parse: " + e.getMessage(), false, e);
         }
     }
 

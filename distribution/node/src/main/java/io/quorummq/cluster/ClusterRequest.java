@@ -104,7 +104,7 @@ public record ClusterRequest(String command, Map<String, String> arguments) {
     public String argument(String name) {
         var value = arguments.get(name);
         if (value == null) {
-            throw new IllegalArgumentException("request '" + command + "' lacks " + name);
+            throw new IllegalArgumentException("request '" + command + "' is missing the argument " + name);
         }
         return value;
     }

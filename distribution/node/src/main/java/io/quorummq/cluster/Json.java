@@ -32,11 +32,11 @@ public final class Json {
             }
             var object = object(parser);
             if (parser.nextToken() != null) {
-                throw new IllegalArgumentException("something follows the JSON object");
+                throw new IllegalArgumentException("unexpected content after the JSON object");
             }
             return object;
         } catch (IOException e) {
-            throw new IllegalArgumentException("not JSON: " + e.getMessage(), e);
+            throw new IllegalArgumentException("invalid JSON: " + e.getMessage(), e);
         }
     }
 

@@ -46,8 +46,9 @@ public record Levels(int inForce, Map<String, Integer> nodes) {
         return tooOld.isEmpty()
                 ? Optional.empty()
                 : Optional.of(String.join(" and ", tooOld) + (tooOld.size() == 1 ? " is" : " are")
-                        + " too old for level " + inForce
-                        + " of the cluster and cannot lead: install the version of the other nodes");
+                        + " too old for feature level " + inForce
+                        + " of the cluster and cannot become the leader: install the version that the"
+                        + " other nodes run");
     }
 
     private List<String> nodes(IntPredicate isMeant) {

@@ -16,8 +16,8 @@ public final class PeerConnector implements ClusterConnector {
     @Override
     public Session open(Home home) {
         if (!Files.exists(home.cluster())) {
-            throw new ConfigurationException("no home of a node at " + home.directory()
-                    + ": name one by --home or QUORUMMQ_HOME, or make one with 'quorummq create'");
+            throw new ConfigurationException("no instance directory at " + home.directory()
+                    + ": specify one with --home or QUORUMMQ_HOME, or create one with 'quorummq create'");
         }
         var cluster = ClusterConfiguration.read(home.cluster());
         try {
@@ -26,7 +26,7 @@ public final class PeerConnector implements ClusterConnector {
             var user = System.getProperty("user.name") + " (command line of " + cluster.self() + ")";
             return new PeerSession(new ClusterClient(cluster, own(home, cluster), calls).by(user), cluster, calls);
         } catch (IOException e) {
-            throw new ConfigurationException("TLS between nodes: " + e.getMessage(), e);
+            throw new ConfigurationException("cannot set up TLS for the peer port: " + e.getMessage(), e);
         }
     }
 

@@ -24,7 +24,8 @@ public record ArtemisInstance(Path directory) {
     public ArtemisInstance {
         if (!Files.isReadable(directory.resolve("etc").resolve("broker.xml"))) {
             throw new ConfigurationException("--from " + directory
-                    + ": there is no readable etc/broker.xml; allowed: the instance directory of an Artemis broker");
+                    + ": etc/broker.xml is missing or unreadable; expected: the instance directory of an Artemis"
+                    + " broker");
         }
     }
 
@@ -47,8 +48,9 @@ public record ArtemisInstance(Path directory) {
     public static List<Finding> filesOutside(Home home) {
         return referencedFiles(home).stream()
                 .filter(file -> !file.startsWith(home.directory()) && Files.exists(file))
-                .map(file -> Finding.warning(file + " is outside the new instance and was not copied: it must stay"
-                        + " at this path, on the machine of every node"))
+                .map(file -> Finding.warning(
+                        file + " is outside the new instance directory and was not copied: it must exist at this path"
+                                + " on the machine of every node"))
                 .toList();
     }
 

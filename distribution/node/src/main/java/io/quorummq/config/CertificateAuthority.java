@@ -99,7 +99,7 @@ public final class CertificateAuthority {
                             new JcaX509ExtensionUtils().createSubjectKeyIdentifier(key));
             return sign(builder, signing);
         } catch (GeneralSecurityException | OperatorCreationException | CertIOException e) {
-            throw new IllegalStateException("this Java cannot make certificates: " + e, e);
+            throw new IllegalStateException("this JVM cannot generate certificates: " + e, e);
         }
     }
 
@@ -158,7 +158,7 @@ public final class CertificateAuthority {
                             extensions.createAuthorityKeyIdentifier(certificate.getSubjectPublicKeyInfo()));
             return pem(sign(builder, key));
         } catch (GeneralSecurityException | OperatorCreationException | CertIOException e) {
-            throw new IllegalStateException("this Java cannot make certificates: " + e, e);
+            throw new IllegalStateException("this JVM cannot generate certificates: " + e, e);
         }
     }
 
@@ -203,7 +203,7 @@ public final class CertificateAuthority {
             generator.initialize(new ECGenParameterSpec("secp256r1"), random);
             return generator.generateKeyPair();
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this Java cannot make keys: " + e, e);
+            throw new IllegalStateException("this JVM cannot generate key pairs: " + e, e);
         }
     }
 
@@ -224,7 +224,7 @@ public final class CertificateAuthority {
                 writer.writeObject(what);
             }
         } catch (IOException e) {
-            throw new IllegalStateException("a certificate cannot be written as text: " + e, e);
+            throw new IllegalStateException("failed to encode a certificate or key as PEM: " + e, e);
         }
         return text.toString();
     }
@@ -232,14 +232,15 @@ public final class CertificateAuthority {
     private static <T> T parsed(Path file, Class<T> type) {
         var text = new DurableFile(file)
                 .read()
-                .orElseThrow(() -> new ConfigurationException(file + " is missing: only the instance that holds it can"
-                        + " make certificates; run the command there"));
+                .orElseThrow(() -> new ConfigurationException(
+                        file + " is missing: only the instance that has this file can issue certificates; run the"
+                                + " command there"));
         try (var parser = new PEMParser(new StringReader(text))) {
             var read = parser.readObject();
             if (type.isInstance(read)) {
                 return type.cast(read);
             }
-            throw new ConfigurationException(file + " does not hold what it should, in PEM format");
+            throw new ConfigurationException(file + " does not contain the expected certificate or key in PEM format");
         } catch (IOException e) {
             throw new ConfigurationException(file + " is not in PEM format: " + e.getMessage(), e);
         }

@@ -37,7 +37,8 @@ public final class ClusterMaker {
     /** A cluster of one, in this directory itself. */
     public Home createOne(Path directory, ClusterPlan plan) {
         if (plan.nodes().size() != 1) {
-            throw new IllegalArgumentException(plan.nodes().size() + " nodes do not fit into one directory");
+            throw new IllegalArgumentException(
+                    "cannot create " + plan.nodes().size() + " nodes in a single instance directory");
         }
         homes.requireEmpty(directory);
         return make(plan, label -> directory).get(0);
@@ -64,7 +65,8 @@ public final class ClusterMaker {
                 Files.isDirectory(existing.tls()) ? CertificateAuthority.read(existing.tls(), clock, random) : null;
         if (authority == null && !ClusterPlan.isLoopback(node.address())) {
             throw new ConfigurationException("node " + node.label() + " at " + node.address()
-                    + " needs a certificate, but this cluster was made without: make one with 'quorummq create --tls'");
+                    + " needs a certificate, but this cluster was created without TLS: create a cluster with"
+                    + " 'quorummq create --tls'");
         }
         var instance = new Instance(
                 joined.of(node.label()),

@@ -24,8 +24,8 @@ public record ClusterPlan(Map<String, PlannedNode> nodes, boolean isTls) {
         nodes.forEach((label, node) -> {
             var other = addresses.put(node.address(), label);
             if (other != null) {
-                throw new ConfigurationException("nodes " + other + " and " + label + " are both at " + node.address()
-                        + "; allowed: one node at an address");
+                throw new ConfigurationException("nodes " + other + " and " + label + " both use " + node.address()
+                        + "; each node needs its own endpoint");
             }
         });
         requireReachable(addresses);
@@ -58,13 +58,13 @@ public record ClusterPlan(Map<String, PlannedNode> nodes, boolean isTls) {
     public static ClusterPlan onMachines(List<String> texts, Ports ports, boolean isTls) {
         if (texts.size() > ClusterConfiguration.NODES_MAX) {
             throw new ConfigurationException(
-                    texts.size() + " times --node; allowed: 1 to " + ClusterConfiguration.NODES_MAX);
+                    "--node was given " + texts.size() + " times; allowed: 1 to " + ClusterConfiguration.NODES_MAX);
         }
         var nodes = new LinkedHashMap<String, PlannedNode>();
         for (var text : texts) {
             var node = NodeOption.of("--node", text, raftPort(ports));
             if (nodes.put(node.label(), new PlannedNode(node.address(), ports)) != null) {
-                throw new ConfigurationException("--node " + text + ": there are two nodes " + node.label());
+                throw new ConfigurationException("--node " + text + ": duplicate node ID " + node.label());
             }
         }
         return new ClusterPlan(nodes, isTls);
@@ -75,8 +75,9 @@ public record ClusterPlan(Map<String, PlannedNode> nodes, boolean isTls) {
         var port = ports.number(Port.RAFT, Port.RAFT.usual());
         if (port == 0) {
             throw new ConfigurationException(
-                    "--raft-port 0: etc/cluster.properties says where the nodes find each other;"
-                            + " allowed: 1 to 65535 ('run --raft-port 0' takes a free one for a node alone)");
+                    "--raft-port 0: the nodes need a fixed port in etc/cluster.properties to find each"
+                            + " other; allowed: 1 to 65535 (for a single node, 'run --raft-port 0' picks a free"
+                            + " port)");
         }
         return port;
     }

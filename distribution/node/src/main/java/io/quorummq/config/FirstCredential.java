@@ -33,7 +33,7 @@ public final class FirstCredential {
         }
         if (id.isEmpty() || key.isEmpty()) {
             throw new ConfigurationException((id.isEmpty() ? KEY : ID) + " is set in the environment, but "
-                    + (id.isEmpty() ? ID : KEY) + " is not: set both or none");
+                    + (id.isEmpty() ? ID : KEY) + " is not: set both or neither");
         }
         return administrator(new Credential(id, key));
     }

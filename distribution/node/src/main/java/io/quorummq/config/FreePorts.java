@@ -19,7 +19,7 @@ final class FreePorts implements AutoCloseable {
         try {
             socket.bind(new InetSocketAddress(0));
         } catch (IOException e) {
-            throw new ConfigurationException("this machine has no free port: " + e.getMessage(), e);
+            throw new ConfigurationException("cannot find a free port: " + e.getMessage(), e);
         }
         return socket.getLocalPort();
     }
@@ -30,7 +30,7 @@ final class FreePorts implements AutoCloseable {
             try {
                 socket.close();
             } catch (IOException e) {
-                throw new ConfigurationException("a free port cannot be given back: " + e.getMessage(), e);
+                throw new ConfigurationException("cannot release a reserved port: " + e.getMessage(), e);
             }
         }
     }

@@ -33,9 +33,9 @@ public final class HomeLock implements AutoCloseable {
             var lock = tryLock(channel);
             if (lock == null) {
                 var holder = text(channel);
-                throw new ConfigurationException("the home " + home.directory() + " is in use by another node"
-                        + (holder.isEmpty() ? "" : " (process " + holder + ")")
-                        + ": stop that one, or name another directory by --home");
+                throw new ConfigurationException("the instance directory " + home.directory()
+                        + " is in use by another node" + (holder.isEmpty() ? "" : " (process " + holder + ")")
+                        + ": stop that node, or specify another directory with --home");
             }
             channel.truncate(0);
             channel.write(
@@ -76,7 +76,7 @@ public final class HomeLock implements AutoCloseable {
         try {
             channel.close();
         } catch (IOException e) {
-            throw new IllegalStateException("the lock of the home cannot be given back: " + e, e);
+            throw new IllegalStateException("cannot release the lock on the instance directory: " + e, e);
         }
     }
 }

@@ -46,12 +46,12 @@ public final class HomeMaker {
             var isNew = !Files.exists(home.brokerXml());
             if (isNew && holdsMessages(home)) {
                 throw new ConfigurationException(home.brokerXml() + " is missing although " + home.data()
-                        + " holds messages: restore it, or copy " + installation.template("broker.xml"));
+                        + " contains messages: restore it, or copy " + installation.template("broker.xml"));
             }
             if (!isNew && !Files.exists(home.cluster())) {
-                throw new ConfigurationException(home.cluster() + " is missing although there is " + home.brokerXml()
-                        + ": restore it, or make a new home with 'quorummq create', which takes the file of an Artemis"
-                        + " instance by --from");
+                throw new ConfigurationException(home.cluster() + " is missing although " + home.brokerXml()
+                        + " exists: restore it, or create a new instance with 'quorummq create', whose --from"
+                        + " option migrates the configuration of an Artemis instance");
             }
             makeDirectories(home);
             if (!Files.exists(home.cluster())) {
@@ -66,7 +66,7 @@ public final class HomeMaker {
             }
         } catch (IOException e) {
             throw new ConfigurationException(
-                    "cannot use " + home.directory() + " as a home: " + FileFailure.text(e), e);
+                    "cannot use " + home.directory() + " as an instance directory: " + FileFailure.text(e), e);
         }
     }
 
@@ -165,7 +165,7 @@ public final class HomeMaker {
             return Files.readString(installation.template(name), UTF_8);
         } catch (IOException e) {
             throw new ConfigurationException(
-                    "the installation is not complete: cannot read " + installation.template(name), e);
+                    "the installation is incomplete: cannot read " + installation.template(name), e);
         }
     }
 

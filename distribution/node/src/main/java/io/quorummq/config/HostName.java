@@ -18,11 +18,12 @@ record HostName(String text) {
     static HostName checked(String text, String source) {
         var host = new HostName(text);
         if (!NAME.matcher(text).matches() && !host.isIpv6()) {
-            throw new ConfigurationException(source + ": '" + text + "' is no host; allowed: a name or an address");
+            throw new ConfigurationException(
+                    source + ": '" + text + "' is not a valid host; allowed: a host name or an IP address");
         }
         if (EVERYWHERE.contains(text)) {
-            throw new ConfigurationException(source + ": " + text
-                    + " is no address that other nodes could connect to; allowed: the name or address of one machine");
+            throw new ConfigurationException(source + ": other nodes cannot connect to the wildcard address " + text
+                    + "; allowed: the host name or IP address of one machine");
         }
         return host;
     }

@@ -13,7 +13,7 @@ public record Installation(Path directory) {
         var directory = System.getProperty(PROPERTY);
         if (directory == null) {
             throw new ConfigurationException(
-                    "system property " + PROPERTY + " is not set: start the program by bin/quorummq");
+                    "system property " + PROPERTY + " is not set: start the program with bin/quorummq");
         }
         return new Installation(Path.of(directory));
     }

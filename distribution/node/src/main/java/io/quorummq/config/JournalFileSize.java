@@ -43,14 +43,14 @@ public final class JournalFileSize {
         if (BrokerProperties.beside(file, home.directory())
                 .valueOf("journal-file-size")
                 .isPresent()) {
-            throw new ConfigurationException(file.resolveSibling(BrokerProperties.FILE) + " must have journalFileSize="
-                    + bytes + ", the size of the old journal's files");
+            throw new ConfigurationException(file.resolveSibling(BrokerProperties.FILE) + " must set journalFileSize="
+                    + bytes + ", the file size of the imported journal");
         }
         var text = XmlFile.read(file);
         var element = ELEMENT.matcher(text);
         if (!element.find()) {
-            throw new ConfigurationException(file + " has to say <journal-file-size>" + bytes
-                    + "</journal-file-size> in <core>, the size of the old journal's files");
+            throw new ConfigurationException(file + " must contain <journal-file-size>" + bytes
+                    + "</journal-file-size> in <core>, the file size of the imported journal");
         }
         new DurableFile(file).write(element.replaceAll("$1" + bytes + "$2"));
         return true;

@@ -101,8 +101,8 @@ final class LoginModules {
             if (overriding.isEmpty() && module.domain().equals(domain)) {
                 modules.add(module);
             } else if (!NEUTRAL.contains(module.name())) {
-                findings.add(Finding.ignored(module.describe("its users are not imported, because this domain '"
-                        + module.domain() + "' is not the one that checks passwords")));
+                findings.add(Finding.ignored(module.describe("its users are not imported, because domain '"
+                        + module.domain() + "' is not the domain used for password authentication")));
             }
         }
         if (modules.isEmpty()) {

@@ -30,8 +30,8 @@ public record NewCluster(List<Home> homes, List<String> elsewhere) {
     public static NewCluster at(Home named) throws IOException {
         var homes = Files.exists(named.cluster()) ? List.of(named) : below(named.directory());
         if (homes.isEmpty()) {
-            throw new ConfigurationException("no home of a node at " + named.directory()
-                    + ", nor in directories below it: make one with 'quorummq create', and name it by --home");
+            throw new ConfigurationException("no instance directory at " + named.directory()
+                    + " or in its subdirectories: create one with 'quorummq create' and specify it with --home");
         }
         var first = ClusterConfiguration.read(homes.get(0).cluster());
         var elsewhere = new TreeSet<>(first.nodes().keySet());
@@ -39,7 +39,7 @@ public record NewCluster(List<Home> homes, List<String> elsewhere) {
             var cluster = ClusterConfiguration.read(home.cluster());
             if (!cluster.clusterId().equals(first.clusterId())) {
                 throw new ConfigurationException(homes.get(0).directory() + " and " + home.directory()
-                        + " are instances of two clusters: name one of them by --home");
+                        + " belong to different clusters: specify one of them with --home");
             }
             elsewhere.remove(cluster.self());
         }

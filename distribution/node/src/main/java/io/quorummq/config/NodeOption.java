@@ -22,7 +22,7 @@ public record NodeOption(String label, NodeAddress address) {
         var label = text.substring(0, equals);
         if (!NodeLabel.isAllowed(label)) {
             throw new ConfigurationException(
-                    source + " " + text + ": '" + label + "' cannot be a node's id; allowed: " + NodeLabel.ALLOWED);
+                    source + " " + text + ": '" + label + "' is not a valid node ID; allowed: " + NodeLabel.ALLOWED);
         }
         return new NodeOption(label, read(source + " " + text, text.substring(equals + 1), usualPort));
     }

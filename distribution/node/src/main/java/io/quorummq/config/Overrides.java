@@ -66,7 +66,7 @@ public record Overrides(Ports ports, Map<String, String> environment, Map<String
         try {
             return Integer.parseInt(number);
         } catch (NumberFormatException e) {
-            throw new ConfigurationException(port.property() + "=" + number + " is no port", e);
+            throw new ConfigurationException(port.property() + "=" + number + " is not a valid port number", e);
         }
     }
 
@@ -101,8 +101,8 @@ public record Overrides(Ports ports, Map<String, String> environment, Map<String
     private static void requireMovable(Port port, Map<Port, Integer> usual) {
         if (port == Port.RAFT && !usual.containsKey(port)) {
             throw new ConfigurationException(
-                    port.option() + " 0: the other nodes look for this one at the port in their"
-                            + " etc/cluster.properties; allowed: 1 to 65535");
+                    port.option() + " 0: the other nodes connect to the port listed in their etc/cluster.properties;"
+                            + " allowed: 1 to 65535");
         }
     }
 }

@@ -57,8 +57,8 @@ public record Ports(int offset, Map<Port, Integer> named) {
         }
         var moved = (long) usual + offset;
         if (moved < 1 || moved > PORT_MAX) {
-            throw new ConfigurationException("--port-offset " + offset + " makes the " + port.title() + " port " + moved
-                    + "; allowed: 1 to " + PORT_MAX + ", or another one by " + port.option());
+            throw new ConfigurationException("--port-offset " + offset + " sets the " + port.title() + " port to "
+                    + moved + "; allowed: 1 to " + PORT_MAX + ", or set this port with " + port.option());
         }
         return (int) moved;
     }
@@ -66,8 +66,8 @@ public record Ports(int offset, Map<Port, Integer> named) {
     /** Refuses what is no port. */
     static int checked(Port port, long number, String source) {
         if (number < 0 || number > PORT_MAX) {
-            throw new ConfigurationException(source + " makes the " + port.title() + " port " + number
-                    + "; allowed: 1 to " + PORT_MAX + ", or 0 for any free one");
+            throw new ConfigurationException(source + " sets the " + port.title() + " port to " + number
+                    + "; allowed: 1 to " + PORT_MAX + ", or 0 for any free port");
         }
         return (int) number;
     }

@@ -83,13 +83,13 @@ record UserFiles(Path users, Path roles) {
 
     private static String key(String password, SecureRandom random) {
         if (password.isEmpty()) {
-            throw new CredentialException(
-                    "a user is a name, = and a password, or a hash as 'artemis user add' writes it");
+            throw new CredentialException("expected a user name followed by = and a password, or a hash as written by"
+                    + " 'artemis user add'");
         }
         if (password.startsWith("ENC(") && !HashedKey.isHashed(password)) {
             throw new CredentialException(
-                    "a hash is ENC(iterations:salt:hash), with salt and hash in hexadecimal digits,"
-                            + " as 'artemis user add' writes it");
+                    "expected a hash of the form ENC(iterations:salt:hash) with hexadecimal salt and"
+                            + " hash, as written by 'artemis user add'");
         }
         return CLEAR.matcher(password).matches() ? password : HashedKey.make(password, random);
     }

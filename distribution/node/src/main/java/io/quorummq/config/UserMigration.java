@@ -82,8 +82,9 @@ public final class UserMigration {
             findings.addAll(importedWrongly(usual));
         }
         if (!hasPermissions && !users.isEmpty()) {
-            findings.add(Finding.warning(home.brokerXml() + ": there are no security settings, so roles have no effect"
-                    + " and the imported users may do everything: " + names(users.keySet())));
+            findings.add(Finding.warning(home.brokerXml()
+                    + ": there are no security settings, so roles have no effect and the imported users have"
+                    + " unrestricted access: " + names(users.keySet())));
         }
         return findings;
     }

@@ -33,10 +33,10 @@ final class Absences {
         for (var lag : now) {
             if (lag.silenceMillis() > SILENCE_MILLIS_MAX) {
                 if (absent.add(lag.label())) {
-                    LOG.warn("Node {} has not answered for {} s", lag.label(), SILENCE_MILLIS_MAX / 1000);
+                    LOG.warn("Node {} has not responded for {} s", lag.label(), SILENCE_MILLIS_MAX / 1000);
                 }
             } else if (absent.remove(lag.label())) {
-                LOG.info("Node {} answers again, {} entries behind", lag.label(), lag.entries());
+                LOG.info("Node {} is responding again and is {} log entries behind", lag.label(), lag.entries());
             }
         }
     }

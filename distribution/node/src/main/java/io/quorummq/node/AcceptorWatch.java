@@ -43,7 +43,7 @@ final class AcceptorWatch {
 
     void bindTo(MeterRegistry registry) {
         Gauge.builder("quorummq.acceptors.blocked", () -> blocked.size())
-                .description("acceptors that this node could not open if it led")
+                .description("Acceptors that this node could not open if it became the leader")
                 .register(registry);
     }
 
@@ -58,7 +58,7 @@ final class AcceptorWatch {
         if (!now.isEmpty()) {
             LOG.warn("This node {}", warning().or(this::trouble).orElseGet(() -> String.join("; ", now)));
         } else if (!holdsPorts.getAsBoolean()) {
-            LOG.info("This node can serve JMS and AMQP again if it leads");
+            LOG.info("This node is again able to serve JMS and AMQP if it becomes the leader");
         }
     }
 

@@ -24,7 +24,7 @@ final class Acceptors {
     static void requireFree(BrokerConfiguration configuration) {
         for (var acceptor : configuration.acceptors()) {
             obstacle(acceptor).ifPresent(words -> {
-                throw new ConfigurationException(words + "; move it by "
+                throw new ConfigurationException(words + "; change the port with "
                         + (configuration.isOfArtemisAlone() ? "--port-offset" : mover(acceptor)));
             });
         }
@@ -52,7 +52,9 @@ final class Acceptors {
                 .map(acceptor -> acceptor.name() + " at " + acceptor.host() + ":" + acceptor.port())
                 .toList();
         if (!open.isEmpty()) {
-            LOG.warn("Passwords can be read on the network: no TLS on acceptor {}", String.join(", ", open));
+            LOG.warn(
+                    "Passwords are sent over the network in plaintext: TLS is not enabled on acceptor {}",
+                    String.join(", ", open));
         }
     }
 
@@ -68,7 +70,7 @@ final class Acceptors {
         return switch (acceptor.name()) {
             case "core" -> Port.CORE.option() + " or --port-offset";
             case "amqp" -> Port.AMQP.option() + " or --port-offset";
-            default -> "another port in broker.xml";
+            default -> "the acceptor's URL in broker.xml";
         };
     }
 }

@@ -43,10 +43,10 @@ final class Backups {
     CompletableFuture<byte[]> write(ClusterRequest request) throws PeerRefusal, IOException {
         var directory = Path.of(request.argument(ClusterRequest.DIRECTORY));
         if (!directory.isAbsolute()) {
-            throw new PeerRefusal("the directory of a backup must be absolute, not " + directory);
+            throw new PeerRefusal("the backup directory must be an absolute path: " + directory);
         }
         if (!busy.compareAndSet(false, true)) {
-            throw new PeerRefusal("this node is writing a backup already");
+            throw new PeerRefusal("a backup is already in progress on this node");
         }
         try {
             return leader.call(ClusterRequest.of(ClusterRequest.BARRIER), serving -> barrier())
@@ -68,7 +68,8 @@ final class Backups {
                             note.state().sha256())
                     .bytes();
         } catch (IOException e) {
-            throw new CompletionException(new PeerRefusal("no backup in " + directory + ": " + FileFailure.text(e)));
+            throw new CompletionException(
+                    new PeerRefusal("failed to write a backup to " + directory + ": " + FileFailure.text(e)));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new CompletionException(e);

@@ -94,10 +94,9 @@ public final class BrokerImport implements AutoCloseable {
         for (var disk : needed.entrySet()) {
             var free = disk.getKey().getUsableSpace();
             if (free < disk.getValue()) {
-                throw new ConfigurationException(
-                        "the disk of " + homes.get(0).data() + " has " + (free >> 20) + " MB free, "
-                                + (disk.getValue() >> 20) + " MB are needed: " + (bytes >> 20)
-                                + " MB of messages for each node, and room to work");
+                throw new ConfigurationException("the disk of " + homes.get(0).data() + " has " + (free >> 20)
+                        + " MB free, but " + (disk.getValue() >> 20) + " MB are needed: " + (bytes >> 20)
+                        + " MB of messages for each node, plus working space");
             }
         }
     }

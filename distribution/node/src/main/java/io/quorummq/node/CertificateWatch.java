@@ -39,7 +39,7 @@ final class CertificateWatch {
     void bindTo(MeterRegistry registry) {
         if (tls != null) {
             Gauge.builder("quorummq.certificate.days", this::daysLeft)
-                    .description("until this node's certificate for the other nodes ends")
+                    .description("Days until this node's peer certificate expires")
                     .register(registry);
         }
     }
@@ -59,7 +59,7 @@ final class CertificateWatch {
         try {
             until = tls.validUntil();
         } catch (IOException e) {
-            LOG.debug("The TLS files are being replaced", e);
+            LOG.debug("Failed to read the TLS files; they are probably being replaced", e);
         }
         var words = trouble();
         if (words.isPresent() && !now.isBefore(nextTold)) {
@@ -74,9 +74,10 @@ final class CertificateWatch {
         if (end == null || clock.instant().isBefore(end.minus(WARNED_BEFORE))) {
             return Optional.empty();
         }
-        return Optional.of("the certificate of " + label
-                + (clock.instant().isBefore(end) ? " ends on " : " has ended on ")
-                + end.atOffset(ZoneOffset.UTC).toLocalDate() + ", and then no node lets it in: run 'quorummq cluster"
-                + " renew-certificates' where etc/tls/ca.key is");
+        return Optional.of(
+                "the certificate of " + label + (clock.instant().isBefore(end) ? " expires on " : " expired on ")
+                        + end.atOffset(ZoneOffset.UTC).toLocalDate()
+                        + ", and nodes reject expired certificates: run 'quorummq cluster renew-certificates' on the"
+                        + " instance that has etc/tls/ca.key");
     }
 }

@@ -63,12 +63,12 @@ final class Certificates {
         if (!label.equals(self)) {
             var address = others.get().get(label);
             if (address == null) {
-                throw new PeerRefusal("node " + self + " knows no node " + label);
+                throw new PeerRefusal("node " + self + " does not know a node named " + label);
             }
             return peers.call(address, ClusterRequest.SERVICE, request.bytes(), ANSWER_MAX);
         }
         if (!Files.exists(directory.resolve(TlsFiles.CERTIFICATE))) {
-            throw new PeerRefusal("node " + self + " has no certificate: this cluster was made without");
+            throw new PeerRefusal("node " + self + " has no certificate: this cluster was created without TLS");
         }
         var certificate = request.arguments().get(ClusterRequest.CERTIFICATE);
         var answer = certificate == null
@@ -85,7 +85,7 @@ final class Certificates {
             next = pair;
             return pair.getPublic().getEncoded();
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this Java cannot make keys: " + e, e);
+            throw new IllegalStateException("this JVM cannot generate key pairs: " + e, e);
         }
     }
 
@@ -93,7 +93,7 @@ final class Certificates {
     private synchronized Instant install(String certificate, String authority) throws PeerRefusal, IOException {
         var pair = next;
         if (pair == null) {
-            throw new PeerRefusal("node " + self + " was restarted meanwhile: renew once more");
+            throw new PeerRefusal("node " + self + " was restarted during the renewal: run the renewal again");
         }
         var renewed = Files.createDirectories(directory.resolve(RENEWED));
         new DurableFile(renewed.resolve(TlsFiles.AUTHORITY)).write(authority);

@@ -48,17 +48,17 @@ final class ClockWatch {
         var ahead = known.getAsLong();
         if (!departed && Math.abs(ahead) > DEPARTURE_MILLIS_MAX) {
             departed = true;
-            LOG.warn("{}: see to its time synchronisation", words(ahead));
+            LOG.warn("{}: check the machine's time synchronization", words(ahead));
         } else if (departed && Math.abs(ahead) <= BACK_MILLIS_MAX) {
             departed = false;
-            LOG.info("The clock of {} agrees with the cluster's time again", label);
+            LOG.info("The clock of {} is in sync with the cluster time again", label);
         }
     }
 
     private String words(long ahead) {
         return String.format(
                 Locale.ROOT,
-                "the clock of %s is %.1f s %s the cluster's time",
+                "the clock of %s is %.1f s %s the cluster time",
                 label,
                 Math.abs(ahead) / 1000.0,
                 ahead > 0 ? "ahead of" : "behind");

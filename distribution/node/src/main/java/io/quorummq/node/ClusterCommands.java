@@ -59,11 +59,11 @@ final class ClusterCommands {
         var members = shard.raft().membership().members();
         for (var member : members) {
             if (member.label().equals(label)) {
-                throw new PeerRefusal("node " + label + " is a member already, at " + address(member)
-                        + ": to let it in anew use 'quorummq cluster replace " + label + "'");
+                throw new PeerRefusal("node " + label + " is already a member, at " + address(member)
+                        + ": to admit it again, use 'quorummq cluster replace " + label + "'");
             }
             if (address(member).equals(address)) {
-                throw new PeerRefusal("address " + address + " is that of node " + member.label());
+                throw new PeerRefusal("endpoint " + address + " is already used by node " + member.label());
             }
         }
         if (members.size() >= ClusterConfiguration.NODES_MAX) {
@@ -76,7 +76,8 @@ final class ClusterCommands {
     private CompletableFuture<byte[]> replace(ClusterRequest request, Serving serving) throws PeerRefusal {
         var old = member(request.argument(ClusterRequest.NODE));
         if (old.label().equals(self)) {
-            throw new PeerRefusal("node " + old.label() + " leads the cluster, so it is there and has its data");
+            throw new PeerRefusal(
+                    "node " + old.label() + " is the leader, so it is running, has its data and needs no replacement");
         }
         var given = request.arguments().get(ClusterRequest.ADDRESS);
         var address = given == null ? address(old) : NodeAddress.of(given);
@@ -85,10 +86,10 @@ final class ClusterCommands {
                         && new String(answer, UTF_8).equals(old.id().toString()))
                 .thenCompose(alive -> {
                     if (alive) {
-                        return CompletableFuture.failedFuture(new PeerRefusal("node " + old.label()
-                                + " answers as member " + old.id()
-                                + ": it has its data and needs no replacement; stop it"
-                                + " first if it is to begin anew"));
+                        return CompletableFuture.failedFuture(
+                                new PeerRefusal("node " + old.label() + " is responding as member " + old.id()
+                                        + ", so it has its data and needs no replacement; to replace it anyway, stop it"
+                                        + " first"));
                     }
                     try {
                         return joinCoordinator
@@ -111,7 +112,7 @@ final class ClusterCommands {
         var member = member(label);
         if (member.label().equals(self)) {
             throw new PeerRefusal(
-                    "node " + label + " leads the cluster: hand it over first, by 'quorummq cluster transfer'");
+                    "node " + label + " is the leader: transfer leadership first with 'quorummq cluster transfer'");
         }
         var next = now.stream().filter(one -> !one.equals(member)).toList();
         return group.change(now, next)

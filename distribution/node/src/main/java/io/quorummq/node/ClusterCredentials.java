@@ -42,7 +42,7 @@ final class ClusterCredentials implements Credentials {
         this.copy = copy;
         var seed = copy.read()
                 .orElseThrow(() -> new ConfigurationException(
-                        "there are no credentials in " + copy + ": restore it, or copy another node's"));
+                        "there are no credentials in " + copy + ": restore the file, or copy it from another node"));
         book = new CredentialBook(copy.toString(), seed);
     }
 
@@ -80,8 +80,9 @@ final class ClusterCredentials implements Credentials {
         var ids = added.stream().map(Credential::secretId).collect(Collectors.joining(", "));
         if (book.text().contains(TAKEN_OVER)) {
             LOG.warn(
-                    "The Artemis user files have users that the cluster does not know, and are imported only once: use"
-                            + " 'quorummq credential add', or remove them from the files: {}",
+                    "The Artemis user files contain users that the cluster does not know, but these"
+                            + " files are imported only once. Add the users with 'quorummq credential add', or"
+                            + " remove them from the files: {}",
                     ids);
             return false;
         }
@@ -106,8 +107,8 @@ final class ClusterCredentials implements Credentials {
         if (!unlimited.isEmpty() && !isToldWhoNeedsNoRole) {
             isToldWhoNeedsNoRole = true;
             LOG.warn(
-                    "broker.xml has <security-settings>, but {} may do everything until given roles by"
-                            + " 'quorummq credential set ID --role ROLE': {}",
+                    "broker.xml has <security-settings>, but {} will have unrestricted access until"
+                            + " roles are assigned with 'quorummq credential set ID --role ROLE': {}",
                     unlimited.size() == 1 ? "one credential" : unlimited.size() + " credentials",
                     String.join(", ", unlimited.subList(0, Math.min(unlimited.size(), NAMED_MAX))));
         }
@@ -165,7 +166,9 @@ final class ClusterCredentials implements Credentials {
                 book.replaceBy(text);
                 keep(text);
             } catch (CredentialException e) {
-                LOG.error("Credentials as last read stay in force: {}", e.getMessage());
+                LOG.error(
+                        "Failed to load the updated credentials; the previous credentials remain in effect: {}",
+                        e.getMessage());
             }
             read = version;
         });
@@ -177,7 +180,10 @@ final class ClusterCredentials implements Credentials {
                 copy.write(text);
             }
         } catch (ConfigurationException e) {
-            LOG.warn("The cluster's credentials are in force, but {} does not follow: {}", copy, e.getMessage());
+            LOG.warn(
+                    "The cluster's credentials are in effect, but the local copy {} could not be updated: {}",
+                    copy,
+                    e.getMessage());
         }
     }
 }

@@ -39,7 +39,7 @@ final class ClusterFiles {
             var now = store.get();
             return now.redoing() ? Optional.empty() : now.table().find(name);
         } catch (IllegalStateException closed) {
-            LOG.trace("{} cannot be looked up", name, closed);
+            LOG.trace("Cannot look up {} because the store is not open", name, closed);
             return Optional.empty();
         }
     }
@@ -52,7 +52,7 @@ final class ClusterFiles {
             now.read(version, 0, bytes);
             return Optional.of(UTF_8.decode(bytes.flip()).toString());
         } catch (IllegalStateException | IllegalArgumentException goneOrClosed) {
-            LOG.debug("File {} was replaced while it was to be read", version, goneOrClosed);
+            LOG.debug("File {} was replaced before it could be read", version, goneOrClosed);
             return Optional.empty();
         }
     }

@@ -201,7 +201,7 @@ final class ClusterMember implements AutoCloseable {
                 new Rehearsal(home.data(), configuration, shard.clock(), random, settings.rehearsals()).start(shard);
             }
         } catch (IOException e) {
-            throw new ConfigurationException("this node cannot take part in its cluster: " + e.getMessage(), e);
+            throw new ConfigurationException("this node cannot join its cluster: " + e.getMessage(), e);
         } catch (ExecutionException e) {
             if (e.getCause() instanceof ConfigurationException refused) {
                 throw refused;
@@ -209,7 +209,7 @@ final class ClusterMember implements AutoCloseable {
             if (e.getCause() instanceof HeapTooSmallException tooSmall) {
                 throw tooSmall;
             }
-            throw new ConfigurationException("this node cannot serve: " + e.getCause(), e);
+            throw new ConfigurationException("this node failed to start its broker: " + e.getCause(), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new ConfigurationException("interrupted while starting", e);
@@ -276,17 +276,17 @@ final class ClusterMember implements AutoCloseable {
     /** What has to be looked at now and then. */
     List<Duty> duties() {
         return List.of(
-                new Duty("removed credentials", credentials::poll),
-                new Duty("the engine", shard.leaderBroker()::endIfEngineStopped),
-                new Duty("the acceptors", acceptors::look),
-                new Duty("this node's certificate", certificateWatch::look),
-                new Duty("this machine's clock", clockWatch::look),
-                new Duty("the configuration", configurationWatch::look),
-                new Duty("the cluster's level", levelWatch::look),
-                new Duty("absent nodes", new Absences(shard::lags)::look),
-                new Duty("the replica's files", shard::lookAfterFiles),
-                new Duty("nodes that are to join", joinCoordinator::carryOn),
-                new Duty("the cluster's members", nodes::look));
+                new Duty("check for removed credentials", credentials::poll),
+                new Duty("check engine health", shard.leaderBroker()::endIfEngineStopped),
+                new Duty("check acceptors", acceptors::look),
+                new Duty("check certificate expiration", certificateWatch::look),
+                new Duty("check clock skew", clockWatch::look),
+                new Duty("check for configuration changes", configurationWatch::look),
+                new Duty("check feature level", levelWatch::look),
+                new Duty("check peer liveness", new Absences(shard::lags)::look),
+                new Duty("repair replica files", shard::lookAfterFiles),
+                new Duty("process pending admissions", joinCoordinator::carryOn),
+                new Duty("update cluster member list", nodes::look));
     }
 
     /** Adds what is measured of replication, and of what this node needs for its part in it. */
@@ -345,7 +345,7 @@ final class ClusterMember implements AutoCloseable {
             Certificates.finish(home.tls());
             return TlsFiles.in(home.tls()).orElse(null);
         } catch (IOException e) {
-            throw new ConfigurationException("TLS between nodes: " + e.getMessage(), e);
+            throw new ConfigurationException("cannot set up TLS for the peer port: " + e.getMessage(), e);
         }
     }
 

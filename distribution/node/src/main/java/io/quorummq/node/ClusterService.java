@@ -49,7 +49,7 @@ final class ClusterService implements PeerService {
         try {
             request = ClusterRequest.parse(bytes);
         } catch (IllegalArgumentException e) {
-            return refuse("no command of a cluster: " + e.getMessage());
+            return refuse("invalid cluster request: " + e.getMessage());
         }
         try {
             return switch (request.command()) {

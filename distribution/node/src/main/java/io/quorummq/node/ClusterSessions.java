@@ -49,7 +49,7 @@ final class ClusterSessions implements SessionStore {
     public CompletableFuture<Void> begin(Session session) {
         return ask(BEGIN, session.line()).thenRun(() -> {}).exceptionally(failure -> {
             LOG.info(
-                    "A session of {} is valid on this node alone: {}",
+                    "Could not replicate the console session of {}; it is valid only on this node: {}",
                     session.user(),
                     FutureFailure.cause(failure).toString());
             local.updateAndGet(table -> table.with(session, clock.instant()));
@@ -74,7 +74,9 @@ final class ClusterSessions implements SessionStore {
     private CompletableFuture<Optional<Session>> findWithoutLeader(String id) {
         return files.version(ClusterFiles.SESSIONS).isPresent()
                 ? CompletableFuture.completedFuture(findReplicated(id))
-                : CompletableFuture.failedFuture(new IOException("neither a leader nor this replica has the sessions"));
+                : CompletableFuture.failedFuture(new IOException(
+                        "cannot look up the session: no leader is available and this replica has not loaded"
+                                + " the sessions"));
     }
 
     @Override

@@ -57,10 +57,10 @@ final class ConfigurationWatch {
 
     private String change(int now) {
         if (now == read) {
-            return home.brokerXml() + " is again as this node has read it";
+            return home.brokerXml() + " again matches the configuration that this node is running with";
         }
         var faults = new HomeCheck(home).faults();
-        return home.brokerXml() + " has changed: that counts from the next start of this node"
+        return home.brokerXml() + " has changed: the change takes effect at the next start of this node"
                 + (faults.isEmpty() ? "" : ", which would fail: " + faults.get(0));
     }
 

@@ -85,9 +85,9 @@ final class CredentialCommands {
 
     private void requireLevel() throws PeerRefusal {
         if (!level.allows(FeatureLevel.ROLES)) {
-            throw new PeerRefusal("credentials can have roles and a second key when every node of the cluster can read"
-                    + " them: install this version on all of them first; 'quorummq cluster status' names those that"
-                    + " are older");
+            throw new PeerRefusal(
+                    "roles and a second key require support on every node of the cluster: upgrade all nodes to"
+                            + " this version first; 'quorummq cluster status' lists the older nodes");
         }
     }
 

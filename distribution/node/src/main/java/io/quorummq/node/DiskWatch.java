@@ -89,13 +89,14 @@ final class DiskWatch implements DiskGuard.Actions, AutoCloseable {
 
     void bindTo(MeterRegistry registry) {
         Gauge.builder("quorummq.disk.free.bytes", freeBytes::getAsLong)
-                .description("room on the file system of data/")
+                .description("Free space on the file system that contains data/")
                 .register(registry);
         Gauge.builder("quorummq.disk.size.bytes", sizeBytes::getAsLong)
-                .description("size of the file system of data/")
+                .description("Total size of the file system that contains data/")
                 .register(registry);
         Gauge.builder("quorummq.disk.min.free.bytes", () -> configuration.requiredFreeBytes(sizeBytes.getAsLong()))
-                .description("free space below which producers are rejected, from min-disk-free or max-disk-usage")
+                .description("Free space below which producers are rejected, derived from min-disk-free or"
+                        + " max-disk-usage")
                 .register(registry);
     }
 
@@ -190,7 +191,7 @@ final class DiskWatch implements DiskGuard.Actions, AutoCloseable {
             actions().close(reason);
         } catch (CloseTimeoutException stuck) {
             process.halt(
-                    Halt.LOG_FAILED, "this node's part in the cluster does not close: " + stuck.getMessage(), stuck);
+                    Halt.LOG_FAILED, "timed out while stopping this node's Raft member: " + stuck.getMessage(), stuck);
         }
         if (standalone == null) {
             standalone = port.listen(address);
@@ -213,14 +214,14 @@ final class DiskWatch implements DiskGuard.Actions, AutoCloseable {
         timer.shutdownNow();
         try {
             if (!timer.awaitTermination(10, TimeUnit.SECONDS)) {
-                LOG.warn("The watch over the disk does not end");
+                LOG.warn("Timed out waiting for the disk monitor to stop");
             }
             var listening = standalone;
             if (listening != null) {
                 listening.close();
             }
         } catch (IOException e) {
-            LOG.warn("The port between nodes did not close cleanly", e);
+            LOG.warn("Failed to close the peer port cleanly", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

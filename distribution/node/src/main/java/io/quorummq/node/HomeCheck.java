@@ -120,7 +120,7 @@ public final class HomeCheck {
         try {
             TlsFiles.in(home.tls());
         } catch (IOException e) {
-            throw new ConfigurationException("TLS between nodes: " + e.getMessage(), e);
+            throw new ConfigurationException("cannot set up TLS for the peer port: " + e.getMessage(), e);
         }
     }
 
@@ -137,7 +137,7 @@ public final class HomeCheck {
         if (faults.isEmpty()) {
             return refusal;
         }
-        var others = faults.size() == 1 ? "" : "; 'quorummq check' names " + (faults.size() - 1) + " more";
+        var others = faults.size() == 1 ? "" : "; 'quorummq check' lists " + (faults.size() - 1) + " more";
         return new ConfigurationException(faults.get(0) + others, refusal);
     }
 }

@@ -35,7 +35,7 @@ final class Housekeeping implements AutoCloseable {
             try {
                 duty.look().run();
             } catch (RuntimeException | Error e) {
-                LOG.error("Looking after {} failed; it goes on", duty.name(), e);
+                LOG.error("Periodic task '{}' failed and will be retried", duty.name(), e);
             }
         }
     }

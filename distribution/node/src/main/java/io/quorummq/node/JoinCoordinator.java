@@ -72,7 +72,7 @@ final class JoinCoordinator implements Admissions {
             return CompletableFuture.completedFuture(known.get());
         }
         var admitted = new AdmissionRecord(label, UUID.randomUUID(), address, replaced, State.OPEN);
-        LOG.info("Node {} at {} is admitted as member {}", label, address, admitted.member());
+        LOG.info("Admitted node {} at {} as member {}", label, address, admitted.member());
         return write(files, list.with(admitted)).thenApply(written -> admitted);
     }
 
@@ -169,7 +169,7 @@ final class JoinCoordinator implements Admissions {
     private synchronized void tell(@Nullable Throwable failure) {
         var trouble = failure == null ? null : String.valueOf(failure.getMessage());
         if (trouble != null && !trouble.equals(lastTrouble)) {
-            LOG.info("An admission waits: {}", trouble);
+            LOG.info("A node admission cannot proceed yet and will be retried: {}", trouble);
         }
         lastTrouble = trouble;
     }
@@ -183,7 +183,7 @@ final class JoinCoordinator implements Admissions {
                                 .filter(record -> record.state() != State.DONE)
                                 .toList();
                     } catch (IOException fenced) {
-                        LOG.debug("The admissions cannot be read", fenced);
+                        LOG.debug("Failed to read the list of admissions", fenced);
                         return List.<AdmissionRecord>of();
                     }
                 })

@@ -48,7 +48,7 @@ final class KnownNodes {
         all.put(cluster.self(), cluster.own());
         var now = new ClusterConfiguration(cluster.clusterId(), cluster.self(), all);
         if (!now.nodes().equals(ClusterConfiguration.read(file).nodes())) {
-            LOG.info("The cluster's nodes are now {}", all);
+            LOG.info("Cluster membership changed; the nodes are now {}", all);
             now.write(file);
         }
     }

@@ -77,7 +77,10 @@ final class LeaderBroker implements LeadershipHandler {
             throw e;
         }
         lastActivation = Duration.ofNanos(nanoTicker.getAsLong() - begun);
-        LOG.info("Serving in term {}, after {} ms", leadership.term(), lastActivation.toMillis());
+        LOG.info(
+                "Serving as the leader in term {}; activation took {} ms",
+                leadership.term(),
+                lastActivation.toMillis());
         first.complete(null);
         change.happened();
     }
@@ -86,7 +89,7 @@ final class LeaderBroker implements LeadershipHandler {
     void endIfEngineStopped() {
         var now = serving;
         if (now != null && !now.broker().isActive() && now.equals(serving)) {
-            now.leadership().log().fence("the engine stopped by itself, see above");
+            now.leadership().log().fence("the engine stopped unexpectedly; see the preceding log entries");
         }
     }
 

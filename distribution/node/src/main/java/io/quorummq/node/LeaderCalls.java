@@ -37,7 +37,7 @@ final class LeaderCalls {
         }
         var leader = shard.otherLeader();
         if (leader.isEmpty() || request.arguments().containsKey(FORWARDED)) {
-            throw new PeerRefusal("no node leads the cluster now: try again in a moment");
+            throw new PeerRefusal("the cluster currently has no leader: try again in a moment");
         }
         return peers.call(
                 new NodeAddress(leader.get().host(), leader.get().port()),

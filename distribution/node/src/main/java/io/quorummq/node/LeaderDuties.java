@@ -52,26 +52,25 @@ final class LeaderDuties {
                 .map(bytes -> LastLeader.of(UTF_8.decode(bytes).toString()));
         last.ifPresent(this::requireKnownLevel);
         last.ifPresent(this::requireSameJournal);
-        difference(last).ifPresent(words -> LOG.warn("This node leads although {}", words));
+        difference(last).ifPresent(words -> LOG.warn("This node is becoming the leader although {}", words));
         // a cluster that nobody has led yet is not one of an earlier version; its first credentials have roles
         var mine = new LastLeader(self, behaviour, last.map(LastLeader::level).orElse(levelMax));
         if (!last.equals(Optional.of(mine))) {
-            Unattended.logFailure(write(files, mine), "telling the cluster who leads it");
+            Unattended.logFailure(write(files, mine), "recording the current leader in the replicated files");
         }
         if (takeOverUsers(mine.level())
                 || files.readAll(ClusterFiles.CREDENTIALS).isEmpty()) {
             Unattended.logFailure(
                     files.replace(ClusterFiles.CREDENTIALS, UTF_8.encode(credentials.text())),
-                    "giving the cluster its credentials");
+                    "writing the credentials to the replicated files");
         }
     }
 
     /** Whether there are credentials now that the cluster does not have yet. */
     private boolean takeOverUsers(int level) {
         if (level < FeatureLevel.ROLES && !users.credentials().isEmpty()) {
-            LOG.warn(
-                    "The users of artemis-users.properties have roles, which older nodes cannot read: they are taken over"
-                            + " by the first leader after all nodes are new");
+            LOG.warn("The users in artemis-users.properties have roles, which older nodes cannot read;"
+                    + " they will be imported by the first leader elected after all nodes are upgraded");
             return false;
         }
         return credentials.takeOver(users.credentials());
@@ -92,16 +91,18 @@ final class LeaderDuties {
 
     private void requireKnownLevel(LastLeader last) {
         if (last.level() > levelMax) {
-            throw new ConfigurationException("the cluster is at level " + last.level()
-                    + ", and this version of QuorumMQ can do " + levelMax + ": install the version of the other nodes");
+            throw new ConfigurationException("the cluster is at feature level " + last.level()
+                    + ", but this version of QuorumMQ supports only up to level " + levelMax
+                    + ": install the version that the other nodes run");
         }
     }
 
     private void requireSameJournal(LastLeader last) {
         if (last.behaviour().journalFileBytes() != behaviour.journalFileBytes()) {
             throw new ConfigurationException("journal-file-size is " + behaviour.journalFileBytes()
-                    + " bytes in this node's broker.xml, but the cluster's journal has files of "
-                    + last.behaviour().journalFileBytes() + ": it cannot be changed, set it back");
+                    + " bytes in this node's broker.xml, but the cluster's journal files have "
+                    + last.behaviour().journalFileBytes()
+                    + " bytes: this setting cannot be changed, so restore the previous value");
         }
     }
 
@@ -112,7 +113,7 @@ final class LeaderDuties {
 
     private Optional<String> difference(Optional<LastLeader> last) {
         return last.filter(leader -> !leader.behaviour().equals(behaviour))
-                .map(leader -> "broker.xml of " + self + " differs from that of " + leader.label()
-                        + ", which led last, in more than ports and names");
+                .map(leader -> "broker.xml of " + self + " differs from that of the most recent leader, "
+                        + leader.label() + ", in settings other than ports and names");
     }
 }

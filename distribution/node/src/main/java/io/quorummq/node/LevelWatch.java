@@ -43,7 +43,7 @@ final class LevelWatch {
         }
         if (!level.allows(level.able()) || looks++ % LOOKS_BETWEEN_QUESTIONS == 0) {
             asked = status.get().thenCompose(now -> follow(now, raise.get())).exceptionally(failure -> {
-                LOG.debug("The level stays as it is", failure);
+                LOG.debug("Failed to check or raise the feature level; it remains unchanged", failure);
                 return null;
             });
         }
@@ -58,7 +58,8 @@ final class LevelWatch {
             return CompletableFuture.completedFuture(null);
         }
         return raise.apply(possible)
-                .thenRun(() -> LOG.info("The cluster is at level {} now, as every node can do it", possible));
+                .thenRun(() ->
+                        LOG.info("Raised the cluster's feature level to {}, which every node supports", possible));
     }
 
     private void tell(Optional<String> now) {

@@ -55,16 +55,17 @@ final class MemoryWatch implements AutoCloseable {
                     case THROTTLING -> 1;
                     case REJECTING -> 2;
                 })
-                .description("0: clear, 1: producers are throttled, 2: producers are rejected")
+                .description("State of the memory alarm; 0: clear, 1: producers are throttled, 2: producers are"
+                        + " rejected")
                 .register(registry);
         Gauge.builder("quorummq.memory.live.bytes", alarm::liveBytes)
-                .description("heap in use after the most recent garbage collection")
+                .description("Heap in use after the most recent garbage collection")
                 .register(registry);
         Gauge.builder("quorummq.memory.budget.bytes", alarm::heapBytes)
-                .description("heap from which the memory limits are derived")
+                .description("Heap size from which the memory limits are derived")
                 .register(registry);
         Gauge.builder("quorummq.memory.alarm.threshold.bytes", alarm::raiseBytes)
-                .description("live heap at which the memory alarm is raised; 0 if it is disabled")
+                .description("Live heap at which the memory alarm is raised; 0 if the alarm is disabled")
                 .register(registry);
     }
 

@@ -157,12 +157,15 @@ public final class Node implements AutoCloseable {
             startAdmin();
             announce(home.peerEndpoint(), member.address());
             member.open();
-            LOG.info("The port between nodes is {}", member.address());
+            LOG.info("Peer port listening on {}", member.address());
             startCmq();
             announce();
             isServing = true;
             housekeeping.start();
-            LOG.info("Serving CMQ at {}, JMS and AMQP at {} while leading", cmqEndpoints(), acceptors());
+            LOG.info(
+                    "Serving CMQ at {}; JMS and AMQP are served at {} while this node is the leader",
+                    cmqEndpoints(),
+                    acceptors());
         } catch (RuntimeException e) {
             close();
             throw e;
@@ -233,16 +236,16 @@ public final class Node implements AutoCloseable {
     public void close() {
         isServing = false;
         closing("announcement", () -> Files.deleteIfExists(home.cmqEndpoint()));
-        closing("announcement to commands", () -> Files.deleteIfExists(home.peerEndpoint()));
+        closing("peer endpoint file", () -> Files.deleteIfExists(home.peerEndpoint()));
         closing("housekeeping", housekeeping);
-        closing("memory watch", memoryWatch);
+        closing("memory monitor", memoryWatch);
         closing("CMQ HTTP server", cmq);
-        closing("part in the cluster", member);
+        closing("cluster member", member);
         closing("pushes", pusher);
         closing("admin server", admin);
         closing("console", console);
         closing("metrics", metrics);
-        closing("lock of the home", lock);
+        closing("instance directory lock", lock);
     }
 
     private void closeConnectionsOf(String secretId) {
@@ -252,10 +255,11 @@ public final class Node implements AutoCloseable {
     private void startCmq() {
         try {
             cmq.start();
-            LOG.info("CMQ API at {}", cmqEndpoints());
+            LOG.info("CMQ API listening at {}", cmqEndpoints());
         } catch (EndpointException e) {
             throw new ConfigurationException(
-                    "CMQ HTTP: " + e.getMessage() + "; move it by " + Port.CMQ.option() + " or --port-offset", e);
+                    "CMQ HTTP: " + e.getMessage() + "; change the port with " + Port.CMQ.option() + " or --port-offset",
+                    e);
         }
     }
 
@@ -268,8 +272,8 @@ public final class Node implements AutoCloseable {
         } catch (Exception e) {
             var reason = isBindFailure(e) ? "the port is in use" : String.valueOf(e.getMessage());
             throw new ConfigurationException(
-                    "admin: cannot listen on " + admin.endpoint().getAuthority() + ": " + reason + "; move it by "
-                            + Port.ADMIN.option() + " or --port-offset",
+                    "admin: cannot listen on " + admin.endpoint().getAuthority() + ": " + reason
+                            + "; change the port with " + Port.ADMIN.option() + " or --port-offset",
                     e);
         }
     }
@@ -287,7 +291,7 @@ public final class Node implements AutoCloseable {
         try {
             closeable.close();
         } catch (Exception e) {
-            LOG.error("The {} did not close cleanly", part, e);
+            LOG.error("Failed to close the {} cleanly", part, e);
         }
     }
 

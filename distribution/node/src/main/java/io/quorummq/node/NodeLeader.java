@@ -87,7 +87,8 @@ final class NodeLeader implements Leader {
 
     private static Throwable meaning(NodeAddress leader, Throwable failure) {
         return failure instanceof NotSentException || failure instanceof PeerRefusal
-                ? new NotForwardedException("node " + leader + " did not take it: " + failure.getMessage(), failure)
+                ? new NotForwardedException(
+                        "node " + leader + " did not accept the forwarded request: " + failure.getMessage(), failure)
                 : failure;
     }
 

@@ -29,7 +29,7 @@ final class OwnAddresses implements Predicate<InetAddress> {
         try {
             return NetworkInterface.getByInetAddress(address) != null;
         } catch (SocketException e) {
-            throw new UncheckedIOException("this machine's own addresses are not known", e);
+            throw new UncheckedIOException("failed to list the network addresses of this machine", e);
         }
     }
 

@@ -62,7 +62,7 @@ final class OwnIdentity {
             return;
         }
         try (var listening = port.listen(address)) {
-            LOG.debug("Listening at {} while this node finds out who it is", listening);
+            LOG.debug("Listening at {} while determining this node's identity", listening);
             found = identification.identify();
         }
     }
@@ -120,7 +120,7 @@ final class OwnIdentity {
     private MemberIdentity found() {
         var identity = found;
         if (identity == null) {
-            throw new IllegalStateException("this node does not know yet which member it is");
+            throw new IllegalStateException("this node has not determined its member identity yet");
         }
         return identity;
     }

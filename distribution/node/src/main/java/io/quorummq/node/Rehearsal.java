@@ -101,13 +101,13 @@ final class Rehearsal {
             delete(scratch);
             var times = play(scratch, wanted);
             LOG.info(
-                    "Rehearsed leading {} times in {} ms",
+                    "Completed {} leader warm-up rounds in {} ms",
                     times,
                     TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (Exception e) {
-            LOG.warn("The rehearsal failed; taking over will take longer", e);
+            LOG.warn("Leader warm-up failed; a failover to this node will take longer", e);
         } finally {
             dropQuietly(scratch);
         }
@@ -146,7 +146,7 @@ final class Rehearsal {
         try {
             delete(directory);
         } catch (IOException e) {
-            LOG.warn("{} was not deleted; the next start does it", directory, e);
+            LOG.warn("Failed to delete {}; will retry at the next start", directory, e);
         }
     }
 

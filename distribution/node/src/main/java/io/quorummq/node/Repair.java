@@ -60,7 +60,7 @@ final class Repair {
     private void begin(RaftMember member) {
         busy = true;
         LOG.warn(
-                "This replica is {}: taking what differs from another node",
+                "Repairing this replica with data from another node; its state is: {}",
                 trouble().orElse("sound"));
         threads.execute(() -> perform(member));
     }
@@ -69,15 +69,15 @@ final class Repair {
         try {
             Unattended.whenDone(member.repair(LIMIT), (done, failure) -> {
                 if (failure == null) {
-                    LOG.info("This replica's files are good again");
+                    LOG.info("This replica's files have been repaired");
                     ended(false);
                 } else {
-                    LOG.warn("This replica could not be repaired, tried again later: {}", failure.getMessage());
+                    LOG.warn("Failed to repair this replica; will retry later: {}", failure.getMessage());
                     ended(true);
                 }
             });
         } catch (IOException | RuntimeException e) {
-            LOG.warn("This replica could not be repaired, tried again later", e);
+            LOG.warn("Failed to repair this replica; will retry later", e);
             ended(true);
         }
     }

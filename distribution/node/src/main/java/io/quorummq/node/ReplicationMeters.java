@@ -33,49 +33,70 @@ final class ReplicationMeters {
     /** Adds the meters; figures that are not there yet are not a number. */
     void bindTo(MeterRegistry registry) {
         gauge(registry, "quorummq.raft.term", "Raft's term", ReplicationFigures::term);
-        gauge(registry, "quorummq.raft.leader", "1 on the node that leads", one -> "leader".equals(one.role()) ? 1 : 0);
-        counter(registry, "quorummq.raft.leader.changes", "changes of leader seen", ReplicationFigures::leaderChanges);
-        counter(registry, "quorummq.raft.entries", "entries applied", ReplicationFigures::entriesApplied);
-        counter(registry, "quorummq.raft.bytes", "bytes of entries applied", ReplicationFigures::bytesApplied);
-        gauge(registry, "quorummq.raft.entry.bytes.max", "the largest entry", ReplicationFigures::entryBytesMax);
-        counter(registry, "quorummq.raft.commits", "entries this leader had committed", ReplicationFigures::commits);
+        gauge(
+                registry,
+                "quorummq.raft.leader",
+                "1 if this node is the leader, otherwise 0",
+                one -> "leader".equals(one.role()) ? 1 : 0);
+        counter(
+                registry,
+                "quorummq.raft.leader.changes",
+                "Leader changes observed by this node",
+                ReplicationFigures::leaderChanges);
+        counter(registry, "quorummq.raft.entries", "Raft log entries applied", ReplicationFigures::entriesApplied);
+        counter(
+                registry,
+                "quorummq.raft.bytes",
+                "Total size of the Raft log entries applied",
+                ReplicationFigures::bytesApplied);
+        gauge(
+                registry,
+                "quorummq.raft.entry.bytes.max",
+                "Size of the largest Raft log entry",
+                ReplicationFigures::entryBytesMax);
+        counter(
+                registry,
+                "quorummq.raft.commits",
+                "Raft log entries committed by this node as the leader",
+                ReplicationFigures::commits);
         counter(
                 registry,
                 "quorummq.raft.commit.seconds",
-                "time from submission to commit, summed",
+                "Total time from submission to commit of Raft log entries",
                 one -> seconds(one.commitNanos()));
         gauge(
                 registry,
                 "quorummq.raft.commit.seconds.max",
-                "longest time from submission to commit",
+                "Longest time from submission to commit of a Raft log entry",
                 one -> seconds(one.commitNanosMax()));
-        counter(registry, "quorummq.raft.fsyncs", "fsyncs of the log", ReplicationFigures::fsyncs);
+        counter(registry, "quorummq.raft.fsyncs", "Number of fsyncs of the Raft log", ReplicationFigures::fsyncs);
         gauge(
                 registry,
                 "quorummq.raft.fsync.seconds.mean",
-                "mean of the last fsyncs",
+                "Mean duration of recent Raft log fsyncs",
                 one -> seconds(one.fsyncNanosMean()));
         gauge(
                 registry,
                 "quorummq.raft.fsync.seconds.p99",
-                "99th percentile of the last fsyncs",
+                "99th percentile duration of recent Raft log fsyncs",
                 one -> seconds(one.fsyncNanosP99()));
-        counter(registry, "quorummq.raft.checkpoints", "finished checkpoints", ReplicationFigures::checkpoints);
+        counter(registry, "quorummq.raft.checkpoints", "Completed checkpoints", ReplicationFigures::checkpoints);
         gauge(
                 registry,
                 "quorummq.raft.checkpoint.age.seconds",
-                "since the last checkpoint",
+                "Time since the last checkpoint",
                 one -> seconds(one.checkpointAgeNanos()));
         gauge(
                 registry,
                 "quorummq.raft.checkpoint.seconds",
-                "how long the last checkpoint took",
+                "Duration of the last checkpoint",
                 one -> seconds(one.checkpointNanosLast()));
-        gauge(registry, "quorummq.raft.log.bytes", "bytes of the log on the disk", ReplicationFigures::logBytes);
+        gauge(registry, "quorummq.raft.log.bytes", "Size of the Raft log on disk", ReplicationFigures::logBytes);
         Gauge.builder(
                         "quorummq.activation.seconds",
                         () -> shard.leaderBroker().lastActivation().toNanos() / NANOS_PER_SECOND)
-                .description("from becoming leader until clients were served, the last time on this node")
+                .description("Time from becoming the leader to serving clients, for the most recent activation on"
+                        + " this node")
                 .tag("shard", shard.name())
                 .register(registry);
         Gauge.builder(
@@ -84,15 +105,15 @@ final class ReplicationMeters {
                                 .last()
                                 .map(round -> round.damage().size())
                                 .orElse(0))
-                .description("damaged blocks that the last reading of all files found")
+                .description("Corrupt blocks found by the last scrub of all files")
                 .tag("shard", shard.name())
                 .register(registry);
         Gauge.builder("quorummq.clock.ahead.seconds", () -> shard.clock().wallAheadMillis() / 1000.0)
-                .description("how far this machine's clock is ahead of the cluster's")
+                .description("How far this machine's clock is ahead of the cluster time")
                 .tag("shard", shard.name())
                 .register(registry);
         lags = MultiGauge.builder("quorummq.raft.lag.entries")
-                .description("entries that a follower has not confirmed, on the leader")
+                .description("Raft log entries that a follower has not acknowledged; reported by the leader")
                 .register(registry);
     }
 

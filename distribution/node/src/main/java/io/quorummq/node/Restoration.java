@@ -78,8 +78,9 @@ public final class Restoration {
         if (identity.identity().isPresent()
                 || identity.token().isEmpty()
                 || Files.exists(shard.raftDirectory(home.data()))) {
-            throw new ConfigurationException(home.data() + " is not that of a new instance: only one that"
-                    + " 'quorummq create' has made, and that was never started, can begin with other messages");
+            throw new ConfigurationException(home.data()
+                    + " does not belong to a new instance: messages can be restored or imported only into an"
+                    + " instance that was created by 'quorummq create' and has never been started");
         }
     }
 

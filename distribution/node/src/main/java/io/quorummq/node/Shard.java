@@ -83,7 +83,7 @@ final class Shard implements AutoCloseable {
         try {
             return new LocalDisk(id.filesDirectory(data));
         } catch (IOException e) {
-            throw new ConfigurationException("the files of the cluster cannot be used: " + e, e);
+            throw new ConfigurationException("cannot open the replicated files: " + e, e);
         }
     }
 
@@ -129,7 +129,7 @@ final class Shard implements AutoCloseable {
 
     /** The same where it has to be there. */
     RaftMember raft() {
-        return member().orElseThrow(() -> new IllegalStateException("this node does not take part in its cluster yet"));
+        return member().orElseThrow(() -> new IllegalStateException("this node has not joined its cluster yet"));
     }
 
     /** The same while it is open. */
@@ -200,11 +200,11 @@ final class Shard implements AutoCloseable {
     /** What its clients wait for before it can serve them, in words. */
     String startState() {
         if (running().isEmpty()) {
-            return "reading the log and the files";
+            return "reading the Raft log and the data files";
         }
         return leads()
-                ? "this node leads and opens its queues"
-                : "waiting for a leader: a majority of the nodes is needed";
+                ? "this node is the leader and is loading its queues"
+                : "waiting for a leader: a majority of the nodes must be running";
     }
 
     /** In words, that this node leads and does not serve yet. */
@@ -240,7 +240,7 @@ final class Shard implements AutoCloseable {
             try {
                 here.close();
             } catch (IOException e) {
-                LOG.error("This node's part in shard {} did not close cleanly", id.name(), e);
+                LOG.error("Failed to close the Raft member of shard {} cleanly", id.name(), e);
             }
         });
         scrubbing.close();
@@ -252,7 +252,7 @@ final class Shard implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {
-            LOG.warn("The leadership was not given up in time; it ends now");
+            LOG.warn("Leadership transfer did not complete in time; shutting down anyway");
         }
     }
 }

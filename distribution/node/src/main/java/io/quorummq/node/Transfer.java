@@ -57,17 +57,19 @@ final class Transfer {
                 .thenCompose(answer -> {
                     var leads = answer.filter(shard -> successor.label().equals(shard.leader()));
                     if (answer.isPresent() && leads.isEmpty()) {
-                        return ended(successor.label() + " was elected and could not serve, its log says why; "
+                        return ended(successor.label()
+                                + " was elected but failed to start serving; see its log for the cause. The"
+                                + " current leader is "
                                 + (answer.get().leader() == null
-                                        ? "nobody"
-                                        : answer.get().leader()) + " leads now");
+                                        ? "unknown"
+                                        : answer.get().leader()));
                     }
                     if (leads.isPresent() && !state(leads.get(), successor).contains(ReplicaStatus.OPENING)) {
                         return ended("");
                     }
                     return questions == 1
                             ? ended(successor.label()
-                                    + " was elected and does not serve yet: see 'quorummq cluster status'")
+                                    + " was elected but is not serving yet: see 'quorummq cluster status'")
                             : later.get().thenCompose(paused -> awaitServing(successor, questions - 1));
                 });
     }

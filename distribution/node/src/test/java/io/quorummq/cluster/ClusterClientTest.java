@@ -75,7 +75,7 @@ final class ClusterClientTest {
 
         assertThatThrownBy(this::remove)
                 .isInstanceOf(ClusterException.class)
-                .hasMessageContaining("nobody can tell whether it was done");
+                .hasMessageContaining("the outcome of the request is unknown");
         assertThat(nodes.requests()).hasSize(1);
         assertThat(client.<Integer>call(ClusterRequest.of(ClusterRequest.STATUS), Duration.ofSeconds(1), a -> a.length))
                 .isEqualTo(2);
@@ -85,7 +85,7 @@ final class ClusterClientTest {
     void allNodesAreNamedWhenNobodyAnswers() {
         assertThatThrownBy(this::remove)
                 .isInstanceOf(ClusterException.class)
-                .hasMessageContaining("no node of the cluster answers")
+                .hasMessageContaining("no node of the cluster responded")
                 .hasMessageContaining("n1 (127.0.0.1:7400)")
                 .hasMessageContaining("n2 (127.0.0.1:7401)");
     }
@@ -97,7 +97,7 @@ final class ClusterClientTest {
         assertThatThrownBy(() -> client.call(
                         ClusterRequest.of(ClusterRequest.STATUS), Duration.ofSeconds(1), ClusterStatus::parse))
                 .isInstanceOf(ClusterException.class)
-                .hasMessageContaining("n1 (127.0.0.1:7400) answered what this version does not understand");
+                .hasMessageContaining("n1 (127.0.0.1:7400) sent a response that this version cannot parse");
     }
 
     @Test

@@ -36,6 +36,6 @@ final class LevelsTest {
 
         assertThat(levels.trouble())
                 .contains(
-                        "n2 is too old for level 2 of the cluster and cannot lead: install the version of the other nodes");
+                        "n2 is too old for feature level 2 of the cluster and cannot become the leader: install the version that the other nodes run");
     }
 }

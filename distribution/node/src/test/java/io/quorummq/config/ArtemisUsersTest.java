@@ -102,8 +102,8 @@ final class ArtemisUsersTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            users | admin                    | line 2: a user is a name, = and a password
-            users | admin = ENC(1024:xy:zz)  | line 2: a hash is ENC(iterations:salt:hash)
+            users | admin                    | line 2: expected a user name followed by = and a password
+            users | admin = ENC(1024:xy:zz)  | line 2: expected a hash of the form ENC(iterations:salt:hash)
             users | a#b = x                  | line 2: secretId "a#b" is not allowed: 1 to 128 letters, digits
             users | admin = \\u00zz          | line 2: Malformed
             roles | one\\ role = admin       | line 2: role "one role" is not allowed: 1 to 128 characters

@@ -143,16 +143,16 @@ final class ClusterMakerTest {
     /** Each refusal names the option, the value and what is allowed. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-        a=one,a=two             | --node a=two: there are two nodes a
-        a=one,b=one             | nodes a and b are both at one:7400
+        a=one,a=two             | --node a=two: duplicate node ID a
+        a=one,b=one             | nodes a and b both use one:7400
         a                       | --node a; allowed: ID=HOST
-        A=one                   | 'A' cannot be a node's id; allowed: 1 to 32
-        id=one                  | 'id' cannot be a node's id
+        A=one                   | 'A' is not a valid node ID; allowed: 1 to 32
+        id=one                  | 'id' is not a valid node ID
         a=one:eighty            | eighty
-        a=one:0                 | --node a=one:0: port 0
+        a=one:0                 | --node a=one:0: invalid port 0
         a=                      | --node a=
-        a=0.0.0.0               | no address that other nodes could connect to
-        a=sp ace                | 'sp ace' is no host
+        a=0.0.0.0               | other nodes cannot connect to the wildcard address
+        a=sp ace                | 'sp ace' is not a valid host
         a=127.0.0.1,b=10.0.0.1  | node a at 127.0.0.1:7400 cannot be reached by node b at 10.0.0.1:7400
         """, quoteCharacter = '"')
     void nodesThatCouldNotFindEachOtherAreRefused(String nodes, String refusal) {

@@ -62,7 +62,7 @@ final class HomeMakerTest {
 
         assertThatThrownBy(() -> createHome(Map.of(), file.resolve("home"), 0))
                 .isInstanceOf(ConfigurationException.class)
-                .hasMessage("cannot create " + file.resolve("home") + ": " + file + ": it exists already");
+                .hasMessage("cannot create " + file.resolve("home") + ": " + file + ": file already exists");
     }
 
     @Test

@@ -119,7 +119,7 @@ final class OverridesTest {
                         .systemProperties(home))
                 .containsEntry("quorummq.core.port", "10616");
         assertThatThrownBy(() -> new Overrides(Ports.movedBy(5000), Map.of(), Map.of()).systemProperties(home))
-                .hasMessageContaining("core and AMQP port 66616")
+                .hasMessageContaining("core and AMQP port to 66616")
                 .hasMessageContaining("--core-port");
     }
 

@@ -143,7 +143,7 @@ final class BrokerImportTest {
         try (var found = BrokerImport.of(old)) {
             assertThatThrownBy(() -> found.requirePossible(List.of(home)))
                     .isInstanceOf(ConfigurationException.class)
-                    .hasMessageContaining("never started");
+                    .hasMessageContaining("never been started");
         }
     }
 
@@ -260,24 +260,24 @@ final class BrokerImportTest {
 
     static Stream<Arguments> mishaps() {
         return Stream.of(
-                mishap("no directory", "is no directory; allowed: ", old -> delete(old)),
-                mishap("an empty one", "holds no Artemis broker; allowed: ", old -> {
+                mishap("no directory", "is not a directory; allowed: ", old -> delete(old)),
+                mishap("an empty one", "does not contain an Artemis broker; allowed: ", old -> {
                     delete(old);
                     Files.createDirectory(old);
                 }),
-                mishap("ActiveMQ Classic", "is of ActiveMQ Classic", old -> {
+                mishap("ActiveMQ Classic", "belongs to ActiveMQ Classic", old -> {
                     delete(old);
                     Files.createDirectories(old.resolve("kahadb"));
                 }),
                 mishap(
                         "an instance of ours",
-                        "is an instance of QuorumMQ",
+                        "is a QuorumMQ instance directory",
                         old -> Files.createFile(old.resolve("etc/cluster.properties"))),
                 mishap("no journal", "there is no message journal in ", old -> {
                     Files.delete(old.resolve("data/journal/activemq-data-1.amq"));
                     Files.delete(old.resolve("data/journal/activemq-data-2.amq"));
                 }),
-                mishap("a journal file cut off", "restore the one that is cut off", old -> {
+                mishap("a journal file cut off", "Restore the truncated file", old -> {
                     try (var file = FileChannel.open(
                             old.resolve("data/journal/activemq-data-1.amq"), StandardOpenOption.WRITE)) {
                         file.truncate(700_000);
@@ -289,23 +289,23 @@ final class BrokerImportTest {
                         old -> zero(old.resolve("data/journal/activemq-data-1.amq"), 100_000, 200)),
                 mishap(
                         "another file in place of a journal file",
-                        "its version is",
+                        "its format version is",
                         old -> zero(old.resolve("data/journal/activemq-data-1.amq"), 0, 4)),
-                mishap("a page missing", "should be on pages", old -> Files.delete(page(old, "000000003.page"))),
-                mishap("all pages missing", "should be on pages", old -> delete(old.resolve("data/paging"))),
+                mishap("a page missing", "Restore the missing pages", old -> Files.delete(page(old, "000000003.page"))),
+                mishap("all pages missing", "Restore the missing pages", old -> delete(old.resolve("data/paging"))),
                 mishap("a damaged page", "000000002.page is damaged", old -> zero(page(old, "000000002.page"), 0, 900)),
                 mishap(
                         "a body missing",
-                        "647.msg is missing",
+                        "647.msg, the body of a large message, is missing",
                         old -> Files.delete(old.resolve("data/large-messages/647.msg"))),
-                mishap("a link that leads nowhere", "is no regular file", old -> {
+                mishap("a link that leads nowhere", "is neither a regular file", old -> {
                     var page = page(old, "000000003.page");
                     Files.delete(page);
                     Files.createSymbolicLink(page, Path.of("/nowhere"));
                 }),
                 mishap(
                         "a journal elsewhere",
-                        "which is not here: name the data directory itself",
+                        "which does not exist. Specify the data directory",
                         old -> configure(old, "data/journal", "/nowhere/journal")),
                 mishap(
                         "a database",
@@ -313,9 +313,9 @@ final class BrokerImportTest {
                         old -> configure(old, "<name>old</name>", "<store><database-store/></store>")),
                 mishap(
                         "a configuration that is no XML",
-                        "the data directory can be named instead",
+                        "alternatively, specify the data directory",
                         old -> configure(old, "</core>", "")),
-                mishap("a newer broker", "newer than the 2.55 in here", old -> {
+                mishap("a newer broker", "newer than the embedded version 2.55", old -> {
                     Files.createDirectory(old.resolve("lib"));
                     Files.createFile(old.resolve("lib/artemis-server-2.99.0.jar"));
                     Files.writeString(old.resolve("etc/artemis.profile"), "ARTEMIS_HOME='" + old + "'\n");
@@ -371,7 +371,7 @@ final class BrokerImportTest {
         try (var lock = FileChannel.open(old.resolve("data/journal/serverlock.1"), StandardOpenOption.WRITE)) {
             assertThat(lock.tryLock()).isNotNull();
 
-            assertThatThrownBy(() -> BrokerImport.of(old)).hasMessageContaining("still runs");
+            assertThatThrownBy(() -> BrokerImport.of(old)).hasMessageContaining("still running");
         }
     }
 

@@ -51,6 +51,6 @@ final class CertificateWatchTest {
 
         assertThat(watch.trouble())
                 .hasValueSatisfying(words -> assertThat(words)
-                        .contains("certificate of n1 ends on 2028-01-01", "quorummq cluster renew-certificates"));
+                        .contains("certificate of n1 expires on 2028-01-01", "quorummq cluster renew-certificates"));
     }
 }

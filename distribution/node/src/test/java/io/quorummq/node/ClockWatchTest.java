@@ -16,10 +16,10 @@ final class ClockWatchTest {
         assertThat(watch.trouble()).isEmpty();
 
         look(-2_001);
-        assertThat(watch.trouble()).contains("the clock of n1 is 2.0 s behind the cluster's time");
+        assertThat(watch.trouble()).contains("the clock of n1 is 2.0 s behind the cluster time");
 
         look(1_001);
-        assertThat(watch.trouble()).contains("the clock of n1 is 1.0 s ahead of the cluster's time");
+        assertThat(watch.trouble()).contains("the clock of n1 is 1.0 s ahead of the cluster time");
 
         look(1_000);
         assertThat(watch.trouble()).isEmpty();

@@ -44,7 +44,7 @@ final class ConfigurationWatchTest {
         assertThat(watch.look())
                 .hasValueSatisfying(words -> assertThat(words)
                         .startsWith(home.brokerXml().toString())
-                        .endsWith("counts from the next start of this node"));
+                        .endsWith("takes effect at the next start of this node"));
         assertThat(watch.look()).isEmpty();
     }
 
@@ -59,6 +59,8 @@ final class ConfigurationWatchTest {
 
         write("");
         watch.look();
-        assertThat(watch.look()).hasValueSatisfying(words -> assertThat(words).endsWith("as this node has read it"));
+        assertThat(watch.look())
+                .hasValueSatisfying(words ->
+                        assertThat(words).endsWith("again matches the configuration that this node is running with"));
     }
 }

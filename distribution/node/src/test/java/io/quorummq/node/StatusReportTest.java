@@ -81,7 +81,10 @@ final class StatusReportTest {
         var status = report.ofAll().join();
 
         assertThat(status.levels().nodes()).isEqualTo(Map.of("n1", 2, "n2", 1, "n3", 1));
-        assertThat(status.warnings()).singleElement().asString().startsWith("n2 and n3 are too old for level 2");
+        assertThat(status.warnings())
+                .singleElement()
+                .asString()
+                .startsWith("n2 and n3 are too old for feature level 2");
     }
 
     private static CompletableFuture<byte[]> nobody(NodeAddress node, String service, byte[] request, Duration limit) {

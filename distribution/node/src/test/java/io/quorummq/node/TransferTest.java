@@ -76,7 +76,8 @@ final class TransferTest {
         n1Says("n1", ReplicaStatus.OPENING);
         n1Says("n3", "ok");
 
-        assertThat(transfer.to(N1).join().trouble()).contains("n1 was elected and could not serve", "n3 leads");
+        assertThat(transfer.to(N1).join().trouble())
+                .contains("n1 was elected but failed to start serving", "leader is n3");
     }
 
     private void n1Says(String leader, String state) {

@@ -26,8 +26,9 @@ import picocli.CommandLine.Spec;
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
-            "Load one or several brokers by CMQ, core or AMQP and report rates, latencies and CPU.",
-            "Exit code 1 when a message was lost, came twice or too early, or anything failed."
+            "Generate load on one or more brokers over CMQ, Core or AMQP, and report throughput,"
+                    + " latency and CPU usage.",
+            "Exits with code 1 if a message was lost, duplicated or delivered early, or if any" + " operation failed."
         })
 public final class BenchCommand implements Callable<Integer> {
     private static final int FAILED = 1;
@@ -53,17 +54,17 @@ public final class BenchCommand implements Callable<Integer> {
     @Mixin
     private ServerOptions servers = new ServerOptions();
 
-    @Option(names = "--rounds", paramLabel = "N", defaultValue = "1", description = "rounds per target (default: 1)")
+    @Option(names = "--rounds", paramLabel = "N", defaultValue = "1", description = "Rounds per target (default: 1)")
     private int rounds;
 
     @Option(
             names = "--idle-polls",
             paramLabel = "N",
-            description = "CMQ only, instead of a load: let N receives wait on an empty queue and report the server's"
-                    + " memory and threads")
+            description = "CMQ only: instead of generating load, keep N receive requests waiting on an empty queue"
+                    + " and report the server's memory and thread usage")
     private @Nullable Integer idlePolls;
 
-    @Option(names = "--json", description = "the report as a JSON object")
+    @Option(names = "--json", description = "Print the report as a JSON object")
     private boolean json;
 
     @Spec
@@ -97,7 +98,8 @@ public final class BenchCommand implements Callable<Integer> {
             for (var target : targets) {
                 var isDelayed = delays.delays(target, settings, seed).range().isPresent();
                 if (isDelayed && topics.subscriptions(target).isPresent()) {
-                    throw new IllegalArgumentException("--delay, allowed: for queues, not with --subscriptions");
+                    throw new IllegalArgumentException(
+                            "--delay is supported only for queues and cannot be combined with --subscriptions");
                 }
             }
             return load(targets, settings, seed);
@@ -155,7 +157,7 @@ public final class BenchCommand implements Callable<Integer> {
                 || target.login().isEmpty()
                 || polls < 1) {
             throw new IllegalArgumentException(
-                    "--idle-polls=" + polls + ", allowed: 1 and more, for one CMQ endpoint, with a credential");
+                    "--idle-polls=" + polls + ", allowed: 1 or more, with a single CMQ endpoint and a credential");
         }
         try {
             var outcome = new IdlePolls(
@@ -196,13 +198,13 @@ public final class BenchCommand implements Callable<Integer> {
     private static String unclean(Result result) {
         var reasons = new ArrayList<String>();
         if (result.drained() && result.missing() > 0) {
-            reasons.add(result.missing() + " of " + result.confirmed() + " confirmed messages never came out");
+            reasons.add(result.missing() + " of " + result.confirmed() + " confirmed messages were never received");
         }
         if (result.duplicates() > 0) {
-            reasons.add(result.duplicates() + " messages came more than once");
+            reasons.add(result.duplicates() + " messages were received more than once");
         }
         if (result.lateness().early() > 0) {
-            reasons.add(result.lateness().early() + " messages came before they were due, one by "
+            reasons.add(result.lateness().early() + " messages were received before they were due, by up to "
                     + result.lateness().earliestMicros() / 1000 + " ms");
         }
         result.failures().forEach((text, times) -> reasons.add(times + " times: " + text));

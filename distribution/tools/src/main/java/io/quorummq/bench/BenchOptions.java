@@ -24,105 +24,106 @@ final class BenchOptions {
             names = "--message-size",
             paramLabel = "BYTES",
             defaultValue = "1024",
-            description = "bytes of a body (default: 1024, at least " + Stamp.BYTES + ")")
+            description = "Message body size in bytes (default: 1024, minimum: " + Stamp.BYTES + ")")
     private int messageBytes;
 
     @Option(
             names = "--outstanding",
             paramLabel = "N",
             defaultValue = "64",
-            description = "unconfirmed sends of a producer; 1 is a blocking send; for CMQ the connections of a producer"
-                    + " (default: 64)")
+            description = "Maximum number of unconfirmed sends per producer; 1 means blocking sends. For CMQ, the"
+                    + " number of connections per producer (default: 64)")
     private int outstanding;
 
     @Option(
             names = "--rate",
             paramLabel = "N",
-            description = "messages per second of all producers together; latencies then count from the time at which a"
-                    + " message was due (default: as fast as confirmations allow)")
+            description = "Total messages per second across all producers. Latency is then measured from each"
+                    + " message's scheduled send time (default: as fast as confirmations allow)")
     private @Nullable Double rate;
 
     @Option(
             names = "--messages",
             paramLabel = "N",
-            description = "messages of a round, instead of --duration and --warm-up")
+            description = "Number of messages per round; replaces --duration and --warm-up")
     private @Nullable Long messages;
 
     @Option(
             names = "--duration",
             paramLabel = "SECONDS",
             defaultValue = "10",
-            description = "measured time of a round's sending (default: 10)")
+            description = "Duration of the measured sending phase of a round (default: 10)")
     private long durationSeconds;
 
     @Option(
             names = "--warm-up",
             paramLabel = "SECONDS",
             defaultValue = "2",
-            description = "time before it that does not count (default: 2)")
+            description = "Unmeasured warm-up time before the measured phase (default: 2)")
     private long warmUpSeconds;
 
     @Option(
             names = "--queue",
             paramLabel = "NAME",
-            description = "queue to use, repeatable; workers take turns (default: " + DEFAULT_QUEUE + ")")
+            description = "Queue to use. Repeatable; queues are assigned to workers round-robin (default: "
+                    + DEFAULT_QUEUE + ")")
     private List<String> queueNames = new ArrayList<>();
 
     @Option(
             names = "--queues",
             paramLabel = "N",
-            description = "use N queues " + DEFAULT_QUEUE + "-1 and on, instead of --queue")
+            description = "Use N numbered queues, starting with " + DEFAULT_QUEUE + "-1, instead of --queue")
     private @Nullable Integer queueCount;
 
     @Option(
             names = "--batch",
             paramLabel = "N",
             defaultValue = "1",
-            description = "CMQ only: messages a call carries, 1 to 16 (default: 1)")
+            description = "CMQ only: number of messages per request, 1 to 16 (default: 1)")
     private int batch;
 
     @Option(
             names = "--ack-every",
             paramLabel = "N",
             defaultValue = "1",
-            description = "JMS only: acknowledge every N messages; 1 is AUTO_ACKNOWLEDGE (default: 1)")
+            description = "JMS only: acknowledge every N messages; 1 means AUTO_ACKNOWLEDGE (default: 1)")
     private int acknowledgeEvery;
 
-    @Option(names = "--text", description = "JMS only: text messages instead of bytes messages")
+    @Option(names = "--text", description = "JMS only: send text messages instead of bytes messages")
     private boolean text;
 
     @Option(
             names = "--poll-wait",
             paramLabel = "SECONDS",
             defaultValue = "1",
-            description = "CMQ only: how long a receive waits, 0 to 30 (default: 1)")
+            description = "CMQ only: long-polling time of a receive, 0 to 30 (default: 1)")
     private long pollWaitSeconds;
 
     @Option(
             names = "--repeat-throttled",
-            description = "CMQ only: repeat at once a send that a rate refuses, for up to a minute")
+            description = "CMQ only: immediately retry sends that a rate limit rejects, for up to one minute")
     private boolean repeatsThrottled;
 
     @Option(
             names = "--quiet",
             paramLabel = "SECONDS",
             defaultValue = "10",
-            description = "give up on missing messages when none came for so long (default: 10)")
+            description = "Stop waiting for missing messages when none has arrived for this long (default: 10)")
     private long quietSeconds;
 
-    @Option(names = "--no-consume", description = "producers only; the messages stay in the queue")
+    @Option(names = "--no-consume", description = "Run producers only and leave the messages in the queue")
     private boolean noConsume;
 
-    @Option(names = "--drain", description = "fill first, then let the consumers drain it; both are measured")
+    @Option(names = "--drain", description = "Fill the queue first and then drain it; both phases are measured")
     private boolean drain;
 
     /** Refuses with IllegalArgumentException what cannot be run. */
     BenchSettings settings() {
         if (noConsume && drain) {
-            throw new IllegalArgumentException("--no-consume and --drain exclude each other");
+            throw new IllegalArgumentException("--no-consume and --drain are mutually exclusive");
         }
         if (!queueNames.isEmpty() && queueCount != null) {
-            throw new IllegalArgumentException("--queue and --queues exclude each other");
+            throw new IllegalArgumentException("--queue and --queues are mutually exclusive");
         }
         return new BenchSettings(
                 mode(),

@@ -60,7 +60,7 @@ record BenchSettings(
             throw new IllegalArgumentException("--rate=" + rate.getAsDouble() + ", allowed: more than 0");
         }
         if (queues.isEmpty()) {
-            throw new IllegalArgumentException("--queues=0, allowed: 1 and more");
+            throw new IllegalArgumentException("--queues=0, allowed: 1 or more");
         }
     }
 

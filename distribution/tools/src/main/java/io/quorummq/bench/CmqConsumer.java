@@ -67,7 +67,7 @@ final class CmqConsumer implements Worker {
         load.meter().deleted(handles - failures.size());
         for (var failure : failures) {
             load.meter()
-                    .failed("consumer: BatchDeleteMessage left a message: code " + failure.code() + ", "
+                    .failed("consumer: BatchDeleteMessage failed to delete a message: code " + failure.code() + ", "
                             + failure.message());
         }
     }

@@ -43,7 +43,7 @@ final class CmqPacedProducer extends ThreadWorker {
             number += messages;
         }
         if (!window.tryAcquire(load.settings().outstanding(), CONFIRM_SECONDS_MAX, TimeUnit.SECONDS)) {
-            throw new IllegalStateException("sends without an answer after " + CONFIRM_SECONDS_MAX + " s");
+            throw new IllegalStateException("some sends are still unconfirmed after " + CONFIRM_SECONDS_MAX + " s");
         }
     }
 

@@ -16,25 +16,24 @@ final class DelayOptions {
     @Option(
             names = "--delay",
             paramLabel = "[NAME=]FROM..TO",
-            description =
-                    "delay of each message, drawn evenly between the two: 500ms, 90s, 10m..1h, 1h..90d; repeatable,"
-                            + " with a name only for that target")
+            description = "Delay of each message, chosen uniformly from the range, such as 500ms, 90s,"
+                    + " 10m..1h or 1h..90d. Repeatable; with NAME, applies only to that target")
     private List<String> delays = new ArrayList<>();
 
     @Option(
             names = "--delay-from",
             paramLabel = "send|start",
             defaultValue = "send",
-            description =
-                    "what delays count from: the message's own send, or the start of the round, so that all is due"
-                            + " between FROM and TO after it however long the sending takes (default: send)")
+            description = "Reference time for delays: each message's send time, or the start of the round."
+                    + " With start, all messages are due between FROM and TO after the start, however"
+                    + " long sending takes (default: send)")
     private String countedFrom = "send";
 
     @Option(
             names = "--seed",
             paramLabel = "N",
-            description =
-                    "draw the same delays as another run with this seed (default: a new one, which the report names)")
+            description = "Random seed; runs with the same seed use the same delays (default: a new seed,"
+                    + " shown in the report)")
     private @Nullable Long seed;
 
     /** The seed of all rounds of a run. */
@@ -55,10 +54,10 @@ final class DelayOptions {
         range.ifPresent(given -> {
             if (!isMultiple(given.from(), unit) || !isMultiple(given.to(), unit)) {
                 throw new IllegalArgumentException("--delay=" + given + ", allowed for target " + target.name()
-                        + ": whole seconds, as CMQ has them");
+                        + ": whole seconds, as CMQ requires");
             }
             if (settings.mode() != BenchSettings.Mode.FILL && given.to().compareTo(AWAITED_MAX) > 0) {
-                throw new IllegalArgumentException("--delay=" + given + ", allowed: to " + AWAITED_MAX.toHours()
+                throw new IllegalArgumentException("--delay=" + given + ", allowed: up to " + AWAITED_MAX.toHours()
                         + "h when consumers wait for the messages; longer with --no-consume");
             }
         });

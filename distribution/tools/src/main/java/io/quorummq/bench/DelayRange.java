@@ -23,7 +23,7 @@ record DelayRange(Duration from, Duration to) {
             throw new IllegalArgumentException(option + ", allowed: FROM not longer than TO");
         }
         if (to.compareTo(MAX) > 0) {
-            throw new IllegalArgumentException(option + ", allowed: to " + MAX.toDays() + "d");
+            throw new IllegalArgumentException(option + ", allowed: up to " + MAX.toDays() + "d");
         }
         return new DelayRange(from, to);
     }

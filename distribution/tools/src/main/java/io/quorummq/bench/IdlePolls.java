@@ -79,7 +79,7 @@ final class IdlePolls {
         if (failure != null) {
             meter.failed(Failures.text(failure));
         } else if (message.isPresent()) {
-            meter.failed("a message came although the queue should be empty");
+            meter.failed("received a message although the queue should be empty");
         }
     }
 

@@ -61,7 +61,7 @@ final class JmsProducer extends ThreadWorker {
             send(number, due, outstanding > 1);
         }
         if (!window.tryAcquire(outstanding, CONFIRM_SECONDS_MAX, TimeUnit.SECONDS)) {
-            throw new IllegalStateException("sends without an answer after " + CONFIRM_SECONDS_MAX + " s");
+            throw new IllegalStateException("some sends are still unconfirmed after " + CONFIRM_SECONDS_MAX + " s");
         }
     }
 

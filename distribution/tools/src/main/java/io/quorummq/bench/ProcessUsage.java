@@ -41,7 +41,7 @@ record ProcessUsage(double cpuSeconds, long residentKilobytes, long threads) {
         try {
             return parse(Files.readString(directory.resolve("stat")), Files.readString(directory.resolve("status")));
         } catch (NoSuchFileException e) {
-            throw new IOException("no process " + pid + " (" + directory + " does not exist)", e);
+            throw new IOException("process " + pid + " is not running (" + directory + " does not exist)", e);
         }
     }
 

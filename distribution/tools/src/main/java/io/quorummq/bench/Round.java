@@ -155,7 +155,9 @@ final class Round {
         watch(() -> ended(producers) || clock.now() - deadline >= 0);
         load.stopSending();
         if (!ended(producers)) {
-            load.meter().failed("producers had not ended " + END_NANOS_MAX / 1_000_000_000 + " s after their time");
+            load.meter()
+                    .failed("producers were still running " + END_NANOS_MAX / 1_000_000_000
+                            + " s after they should have stopped");
         }
     }
 
@@ -171,7 +173,9 @@ final class Round {
         long deadline = clock.now() + END_NANOS_MAX;
         watch(() -> ended(consumers) || clock.now() - deadline >= 0);
         if (!ended(consumers)) {
-            load.meter().failed("consumers had not ended " + END_NANOS_MAX / 1_000_000_000 + " s after their time");
+            load.meter()
+                    .failed("consumers were still running " + END_NANOS_MAX / 1_000_000_000
+                            + " s after they should have stopped");
         }
     }
 

@@ -16,29 +16,28 @@ final class ServerOptions {
     @Option(
             names = "--server-pid",
             paramLabel = "[NAME=]PID",
-            description = "process of the server whose CPU is reported, repeatable; with a name only for that target")
+            description = "ID of a server process whose CPU usage is reported. Repeatable; with NAME, applies only"
+                    + " to that target")
     private List<String> pids = new ArrayList<>();
 
     @Option(
             names = "--server-data",
             paramLabel = "[NAME=]DIR",
-            description =
-                    "data directory of the server whose size is reported before and after a round, repeatable; with"
-                            + " a name only for that target")
+            description = "Server data directory whose size is reported before and after each round."
+                    + " Repeatable; with NAME, applies only to that target")
     private List<String> directories = new ArrayList<>();
 
     @Option(
             names = "--server-heap",
-            description = "report what the Java heaps of the --server-pid processes hold after a collection, which jcmd"
-                    + " makes before and after a round")
+            description = "Report the live Java heap of the --server-pid processes before and after each round,"
+                    + " using jcmd to force a garbage collection")
     private boolean heap;
 
     /** Refuses with IllegalArgumentException or IOException what cannot be looked at. */
     ServerProbe probe(Target target) throws IOException {
         var probe = new ServerProbe(pids(target), directories(target), heap);
         if (heap && probe.pids().isEmpty()) {
-            throw new IllegalArgumentException(
-                    "--server-heap, allowed: with a --server-pid for target " + target.name());
+            throw new IllegalArgumentException("--server-heap requires a --server-pid for target " + target.name());
         }
         ProcessUsage.of(probe.pids());
         return probe;

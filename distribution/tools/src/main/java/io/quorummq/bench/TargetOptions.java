@@ -17,27 +17,31 @@ final class TargetOptions {
             names = "--target",
             paramLabel = "NAME=URI",
             description = {
-                "broker to measure, repeatable: all are measured in one run, turn by turn, and compared with the first.",
-                "http://... is CMQ, tcp://... core, amqp://... AMQP; a login may stand in it: amqp://USER:PASSWORD@HOST"
+                "Broker to measure. Repeatable; all targets are measured in turn within one run and"
+                        + " compared with the first.",
+                "Use http://... for CMQ, tcp://... for core and amqp://... for AMQP. The URI may"
+                        + " include a login: amqp://USER:PASSWORD@HOST"
             })
     private List<String> targets = new ArrayList<>();
 
     @Option(
             names = "--protocol",
             paramLabel = "NAME",
-            description = "cmq, core or amqp, when there is no --target (default: that of --endpoint, else cmq)")
+            description = "Protocol to use without --target: cmq, core or amqp (default: derived from --endpoint,"
+                    + " otherwise cmq)")
     private @Nullable String protocol;
 
     @Option(
             names = {"--endpoint", "--uri"},
             paramLabel = "URI",
-            description = "address of the broker, when there is no --target (default: the protocol's on 127.0.0.1)")
+            description = "URI of the broker to use without --target (default: the protocol's standard port on"
+                    + " 127.0.0.1)")
     private @Nullable String endpoint;
 
-    @Option(names = "--user", paramLabel = "ID", description = "login; needs --password")
+    @Option(names = "--user", paramLabel = "ID", description = "User name or secret ID; requires --password")
     private @Nullable String user;
 
-    @Option(names = "--password", paramLabel = "KEY", description = "key of the login; needs --user")
+    @Option(names = "--password", paramLabel = "KEY", description = "Password or secret key; requires --user")
     private @Nullable String password;
 
     @Mixin
@@ -52,8 +56,9 @@ final class TargetOptions {
         var chosen = chosen();
         for (var target : chosen) {
             if (target.protocol() == Target.Protocol.CMQ && target.login().isEmpty()) {
-                throw new IllegalArgumentException("target " + target.name() + " speaks CMQ, whose requests are signed:"
-                        + " give --user and --password, --home, or QUORUMMQ_SECRET_ID and QUORUMMQ_SECRET_KEY");
+                throw new IllegalArgumentException("target " + target.name()
+                        + " uses CMQ, which requires signed requests: specify --user and --password, --home, or"
+                        + " QUORUMMQ_SECRET_ID and QUORUMMQ_SECRET_KEY");
             }
         }
         return chosen;
@@ -65,12 +70,12 @@ final class TargetOptions {
             return List.of(single(credential));
         }
         if (protocol != null || endpoint != null) {
-            throw new IllegalArgumentException("--target excludes --protocol and --endpoint");
+            throw new IllegalArgumentException("--target cannot be combined with --protocol or --endpoint");
         }
         var parsed =
                 targets.stream().map(text -> Target.parse(text, credential)).toList();
         if (parsed.stream().map(Target::name).distinct().count() < parsed.size()) {
-            throw new IllegalArgumentException("--target: each needs a name of its own");
+            throw new IllegalArgumentException("--target: each target needs a unique name");
         }
         return parsed;
     }
@@ -97,7 +102,7 @@ final class TargetOptions {
             return Optional.of(new Credential(user, password));
         }
         if (user != null || password != null) {
-            throw new IllegalArgumentException("--user and --password are needed together");
+            throw new IllegalArgumentException("--user and --password must be specified together");
         }
         return login.find();
     }

@@ -13,16 +13,16 @@ final class TopicOptions {
     @Option(
             names = "--subscriptions",
             paramLabel = "[NAME=]N",
-            description =
-                    "CMQ only, with --no-consume: publish to a topic with N subscriptions, each of which fills a queue;"
-                            + " all is deleted in the end; repeatable, with a name only for that target")
+            description = "CMQ only, with --no-consume: publish to a topic with N subscriptions, each of"
+                    + " which delivers to a queue. All of these are deleted afterward. Repeatable; with"
+                    + " NAME, applies only to that target")
     private List<String> subscriptions = new ArrayList<>();
 
     @Option(
             names = "--topic",
             paramLabel = "NAME",
             defaultValue = "quorummq-bench",
-            description = "the topic of --subscriptions, not there yet (default: quorummq-bench)")
+            description = "Topic to create for --subscriptions; it must not exist yet (default: quorummq-bench)")
     private String topic = "";
 
     /** Refuses with IllegalArgumentException what cannot be published. */
@@ -34,10 +34,10 @@ final class TopicOptions {
             }
             if (target.protocol() != Target.Protocol.CMQ) {
                 throw new IllegalArgumentException(
-                        "--subscriptions, allowed: for CMQ, not for target " + target.name());
+                        "--subscriptions requires CMQ, which target " + target.name() + " does not use");
             }
             if (settings.mode() != BenchSettings.Mode.FILL) {
-                throw new IllegalArgumentException("--subscriptions, allowed: with --no-consume");
+                throw new IllegalArgumentException("--subscriptions requires --no-consume");
             }
         }
     }

@@ -43,7 +43,7 @@ final class Call {
 
     void add(ByteBuffer content) throws IOException {
         if (answer.length() + content.remaining() > ANSWER_BYTES_MAX) {
-            throw new IOException("the answer is longer than " + ANSWER_BYTES_MAX + " bytes");
+            throw new IOException("the response is longer than " + ANSWER_BYTES_MAX + " bytes");
         }
         answer.add(content);
     }
@@ -51,14 +51,14 @@ final class Call {
     void end(int status) {
         if (status != HttpURLConnection.HTTP_OK) {
             reply.completeExceptionally(
-                    new CmqTransportException(action, endpoint, "HTTP status " + status + " instead of an answer"));
+                    new CmqTransportException(action, endpoint, "unexpected HTTP status " + status));
             return;
         }
         try {
             reply.complete(CmqReply.parse(answer.array(), answer.length()));
         } catch (IOException e) {
             reply.completeExceptionally(
-                    new CmqTransportException(action, endpoint, "not a CMQ answer: " + e.getMessage(), e));
+                    new CmqTransportException(action, endpoint, "not a CMQ response: " + e.getMessage(), e));
         }
     }
 

@@ -287,7 +287,7 @@ public final class CmqClient implements AutoCloseable {
     /** Has an operator's calls be for this tenant from now on; null for the credential's own. */
     public CmqClient actingFor(@Nullable String tenant) {
         if (tenant != null && !TenantName.isValid(tenant)) {
-            throw new IllegalArgumentException("no tenant can have the name '" + tenant + "'");
+            throw new IllegalArgumentException("invalid tenant name '" + tenant + "'");
         }
         form.actFor(tenant);
         return this;

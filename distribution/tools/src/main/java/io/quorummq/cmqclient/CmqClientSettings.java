@@ -30,7 +30,7 @@ public record CmqClientSettings(int maxConnections, int maxWaitingCalls, Duratio
 
     private static void atLeast(String name, long value, long least) {
         if (value < least) {
-            throw new IllegalArgumentException(name + "=" + value + ", allowed: " + least + " and more");
+            throw new IllegalArgumentException(name + "=" + value + ", allowed: " + least + " or more");
         }
     }
 }

@@ -16,7 +16,7 @@ public final class CmqRefusal extends RuntimeException {
     private final String requestId;
 
     CmqRefusal(String action, CmqReply reply) {
-        super(action + " refused: code " + reply.code() + ", " + reply.message() + ", requestId " + reply.requestId());
+        super(action + " rejected: code " + reply.code() + ", " + reply.message() + ", requestId " + reply.requestId());
         this.action = action;
         this.code = reply.code();
         this.requestId = reply.requestId();

@@ -44,7 +44,7 @@ public record CmqReply(int code, String message, String requestId, Map<String, O
             }
         }
         if (code < 0) {
-            throw new IOException("no numeric code in the answer");
+            throw new IOException("the response has no numeric code");
         }
         return new CmqReply(code, message, requestId, Collections.unmodifiableMap(members));
     }

@@ -36,8 +36,8 @@ public final class LoginOptions {
             names = "--home",
             scope = ScopeType.INHERIT,
             paramLabel = "DIR",
-            description = "home of a node whose credential is used; else " + ID + " and " + KEY
-                    + " of the environment, else $QUORUMMQ_HOME, else ./quorummq-data")
+            description = "Instance directory of the node whose credential to use (default: the environment"
+                    + " variables " + ID + " and " + KEY + ", then $QUORUMMQ_HOME, then ./quorummq-data)")
     private @Nullable Path home;
 
     /** The environment and the working directory as the command sees them. */
@@ -55,7 +55,7 @@ public final class LoginOptions {
                 return Optional.of(URI.create(Files.readString(file).strip()));
             }
         } catch (IOException | IllegalArgumentException e) {
-            throw new CredentialException("the node's endpoint in " + file + " cannot be read: " + e, e);
+            throw new CredentialException("failed to read the node's endpoint from " + file + ": " + e, e);
         }
         if (!Files.exists(chosen.brokerXml())) {
             return Optional.empty();
@@ -72,9 +72,9 @@ public final class LoginOptions {
     public String howToStart() {
         var chosen = chosenHome();
         if (!Files.exists(chosen.brokerXml())) {
-            return "name the node by --endpoint, or its home by --home";
+            return "specify the node with --endpoint, or its instance directory with --home";
         }
-        return "no node runs in " + chosen.directory() + "; to start it: "
+        return "no node is running in " + chosen.directory() + "; to start it: "
                 + (Files.exists(chosen.launcher())
                         ? ShellWord.of(chosen.launcher()) + " run"
                         : "quorummq run --home " + ShellWord.of(chosen.directory()));
@@ -91,8 +91,8 @@ public final class LoginOptions {
 
     /** The credential, that can sign; refuses with {@link CredentialException}, saying where one could be given. */
     public Credential required() {
-        return find().orElseThrow(() -> new CredentialException(
-                "no credential: set " + ID + " and " + KEY + ", or name the node's home with --home DIR"));
+        return find().orElseThrow(() -> new CredentialException("no credential found: set " + ID + " and " + KEY
+                + ", or specify the node's instance directory with --home DIR"));
     }
 
     /** The credential if there is one anywhere; refuses with {@link CredentialException} one that cannot be used. */
@@ -112,7 +112,7 @@ public final class LoginOptions {
     private String variable(String name) {
         var value = environment.get(name);
         if (value == null) {
-            throw new CredentialException(name + " is not set: " + ID + " and " + KEY + " are needed together");
+            throw new CredentialException(name + " is not set: " + ID + " and " + KEY + " must be set together");
         }
         // a file of variables from another system leaves its line ends
         return value.strip();
@@ -122,8 +122,8 @@ public final class LoginOptions {
         var file = Home.at(home).credentials();
         if (!Files.exists(file)) {
             throw new CredentialException(
-                    "no home of a node at " + Home.at(home).directory() + ": name one by --home or " + HOME
-                            + ", or make one with 'quorummq create'");
+                    "no instance directory at " + Home.at(home).directory() + ": specify one with --home or " + HOME
+                            + ", or create one with 'quorummq create'");
         }
         return CredentialFile.open(file, System::nanoTime).list().stream()
                 .filter(Credential::canSign)

@@ -49,7 +49,7 @@ final class PooledTransport implements Transport {
         try {
             http.start();
         } catch (Exception e) {
-            throw new IllegalStateException("the HTTP client did not start: " + e.getMessage(), e);
+            throw new IllegalStateException("failed to start the HTTP client: " + e.getMessage(), e);
         }
         http.getContentDecoderFactories().clear();
         http.getProtocolHandlers().clear();
@@ -72,7 +72,7 @@ final class PooledTransport implements Transport {
         try {
             http.stop();
         } catch (Exception e) {
-            throw new IllegalStateException("the HTTP client did not stop: " + e.getMessage(), e);
+            throw new IllegalStateException("failed to stop the HTTP client: " + e.getMessage(), e);
         }
     }
 

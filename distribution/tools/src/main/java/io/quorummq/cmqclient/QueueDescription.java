@@ -44,6 +44,7 @@ public record QueueDescription(Map<String, Object> members) {
         if (members.get(name) instanceof Number number) {
             return number.longValue();
         }
-        throw new IllegalStateException("the answer has no number " + name + ", only " + members.keySet());
+        throw new IllegalStateException(
+                "the response has no numeric field " + name + "; its fields are " + members.keySet());
     }
 }

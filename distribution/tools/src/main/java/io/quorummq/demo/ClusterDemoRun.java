@@ -54,7 +54,7 @@ public final class ClusterDemoRun {
                 cluster.awaitStarted(STILL_MAX);
                 return cluster.awaitLeader(STILL_MAX);
             });
-            steps.tell(leader.label() + " leads; CMQ HTTP at "
+            steps.tell(leader.label() + " is the leader; CMQ HTTP at "
                     + cluster.access().cmq().stream().map(Object::toString).collect(Collectors.joining(", ")));
             new Demo(cluster.access(), steps, clock, nanoTime, random).run();
             new FailoverDemo(cluster, steps, clock, nanoTime, random).run(leader);
@@ -64,6 +64,6 @@ public final class ClusterDemoRun {
             });
         }
         var took = Duration.ofNanos(nanoTime.getAsLong() - begun);
-        out.printf("All %d steps came out right, in %.1f s.%n", steps.done(), took.toMillis() / 1000.0);
+        out.printf("All %d steps passed in %.1f s.%n", steps.done(), took.toMillis() / 1000.0);
     }
 }

@@ -48,7 +48,7 @@ final class Demo {
 
     void run() throws Exception {
         var endpoint = access.cmq().get(0);
-        steps.title("Connect, with one credential for every protocol");
+        steps.title("Connect, using the same credential for all protocols");
         try (var cmq = steps.step(
                         "CMQ:  an HTTP client that signs its requests to " + endpoint,
                         () -> new CmqClient(endpoint, access.credential(), PATIENT, clock, random));
@@ -67,10 +67,10 @@ final class Demo {
     }
 
     private void shareOneQueue(CmqClient cmq, JmsClient core, JmsClient amqp) throws Exception {
-        steps.title("One queue, three protocols: each message is received over another one than it was sent over");
+        steps.title("One queue, three protocols: each message is sent with one protocol and received with another");
         steps.step("CMQ:  CreateQueue " + QUEUE, () -> {
             var id = of(cmq.createQueue(QUEUE, visibility(VISIBILITY_LONG)));
-            expect("a queue id was given", id.startsWith("queue-"));
+            expect("CreateQueue returns a queue ID", id.startsWith("queue-"));
             return id;
         });
         steps.step("CMQ:  SendMessage 'sent by HTTP'", () -> of(cmq.sendMessage(QUEUE, "sent by HTTP", Duration.ZERO)));
@@ -84,13 +84,13 @@ final class Demo {
             amqp.send(QUEUE, "sent by AMQP");
             return true;
         });
-        var message = steps.step("CMQ:  ReceiveMessage gives 'sent by AMQP'", () -> {
+        var message = steps.step("CMQ:  ReceiveMessage returns 'sent by AMQP'", () -> {
             var found = of(cmq.receiveMessage(QUEUE, LONG));
             received("sent by AMQP", found.map(ReceivedMessage::body));
             return found.orElseThrow();
         });
         steps.step(
-                "CMQ:  DeleteMessage by its receipt handle",
+                "CMQ:  DeleteMessage with its receipt handle",
                 () -> of(cmq.deleteMessage(QUEUE, message.receiptHandle())));
         steps.step("CMQ:  the queue is empty again", () -> expectCounts(cmq, 0, 0, 0));
     }
@@ -100,42 +100,48 @@ final class Demo {
         var sentAt = nanoTime.getAsLong();
         steps.step("CMQ:  SendMessage with delaySeconds=1", () -> of(cmq.sendMessage(QUEUE, "later", DELAY)));
         steps.step(
-                "CMQ:  it is counted as delayed", () -> expectBefore(sentAt, DELAY, () -> expectCounts(cmq, 0, 0, 1)));
-        steps.step("CMQ:  a waiting ReceiveMessage gets it when its time has come", () -> {
+                "CMQ:  the message is counted as delayed",
+                () -> expectBefore(sentAt, DELAY, () -> expectCounts(cmq, 0, 0, 1)));
+        steps.step("CMQ:  a long-polling ReceiveMessage returns it once it is due", () -> {
             var found = of(cmq.receiveMessage(QUEUE, LONG));
             received("later", found.map(ReceivedMessage::body));
             var waited = Duration.ofNanos(nanoTime.getAsLong() - sentAt);
-            expect("it came after " + DELAY.toMillis() + " ms, not " + waited.toMillis(), waited.compareTo(DELAY) >= 0);
+            expect(
+                    "the message is delayed by at least " + DELAY.toMillis() + " ms (actual: " + waited.toMillis()
+                            + " ms)",
+                    waited.compareTo(DELAY) >= 0);
             return of(cmq.deleteMessage(QUEUE, found.orElseThrow().receiptHandle()));
         });
     }
 
     private void visibility(CmqClient cmq) throws Exception {
-        steps.title("The visibility timeout, here " + VISIBILITY.toSeconds() + " s");
+        steps.title("The visibility timeout, set to " + VISIBILITY.toSeconds() + " s");
         steps.step("CMQ:  SendMessage 'handle me'", () -> {
             of(cmq.setQueueAttributes(QUEUE, visibility(VISIBILITY)));
             return of(cmq.sendMessage(QUEUE, "handle me", Duration.ZERO));
         });
-        var first = steps.step("CMQ:  received, and invisible to everybody else", () -> {
+        var first = steps.step("CMQ:  the message is received and becomes invisible to other consumers", () -> {
             var begun = nanoTime.getAsLong();
-            var found = of(cmq.receiveMessage(QUEUE, LONG)).orElseThrow(() -> new DemoFailure("nothing was received"));
-            expect("how often it was received", 1, found.dequeueCount());
+            var found =
+                    of(cmq.receiveMessage(QUEUE, LONG)).orElseThrow(() -> new DemoFailure("no message was received"));
+            expect("dequeue count", 1, found.dequeueCount());
             expectBefore(begun, VISIBILITY, () -> expectCounts(cmq, 0, 1, 0));
             // who receives it next has all the time he wants
             of(cmq.setQueueAttributes(QUEUE, visibility(VISIBILITY_LONG)));
             return found;
         });
-        var second = steps.step("CMQ:  not deleted in time, it is received a second time", () -> {
-            var found = of(cmq.receiveMessage(QUEUE, LONG)).orElseThrow(() -> new DemoFailure("it did not come back"));
-            expect("its id", first.msgId(), found.msgId());
-            expect("how often it was received", 2, found.dequeueCount());
+        var second = steps.step("CMQ:  the message is not deleted in time, so it is redelivered", () -> {
+            var found = of(cmq.receiveMessage(QUEUE, LONG))
+                    .orElseThrow(() -> new DemoFailure("the message was not redelivered"));
+            expect("message ID", first.msgId(), found.msgId());
+            expect("dequeue count", 2, found.dequeueCount());
             return found;
         });
-        steps.step("CMQ:  the first receipt handle is refused now", () -> {
-            expect("refused with code", HANDLE_REFUSED, refusal(cmq.deleteMessage(QUEUE, first.receiptHandle())));
+        steps.step("CMQ:  the first receipt handle is now rejected", () -> {
+            expect("error code", HANDLE_REFUSED, refusal(cmq.deleteMessage(QUEUE, first.receiptHandle())));
             return true;
         });
-        steps.step("CMQ:  the second one deletes it for good", () -> {
+        steps.step("CMQ:  the second receipt handle deletes the message", () -> {
             var reply = of(cmq.deleteMessage(QUEUE, second.receiptHandle()));
             expectCounts(cmq, 0, 0, 0);
             return reply;
@@ -143,10 +149,10 @@ final class Demo {
     }
 
     private void tidyUp(CmqClient cmq) throws Exception {
-        steps.title("Tidy up");
+        steps.title("Clean up");
         steps.step("CMQ:  DeleteQueue " + QUEUE, () -> {
             var reply = of(cmq.deleteQueue(QUEUE));
-            expect("queues of that name", 0L, of(cmq.listQueue(QUEUE, 0, 50)).totalCount());
+            expect("queues with that name", 0L, of(cmq.listQueue(QUEUE, 0, 50)).totalCount());
             return reply;
         });
     }
@@ -176,7 +182,7 @@ final class Demo {
     }
 
     static boolean received(String promised, Optional<String> found) {
-        expect("the message", promised, found.orElse("(nothing)"));
+        expect("message body", promised, found.orElse("(nothing)"));
         return true;
     }
 

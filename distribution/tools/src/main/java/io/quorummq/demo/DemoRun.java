@@ -56,7 +56,7 @@ public final class DemoRun {
         }
         Runtime.getRuntime().removeShutdownHook(interrupted);
         var took = Duration.ofNanos(nanoTime.getAsLong() - begun);
-        out.printf("All %d steps came out right, in %.1f s.%n", steps.done(), took.toMillis() / 1000.0);
+        out.printf("All %d steps passed in %.1f s.%n", steps.done(), took.toMillis() / 1000.0);
     }
 
     private static Access access(Node node, Credential credential) {
@@ -74,7 +74,7 @@ public final class DemoRun {
         try {
             temporary.close();
         } catch (IOException e) {
-            out.println("could not delete " + temporary.directory() + ": " + e);
+            out.println("Failed to delete " + temporary.directory() + ": " + e);
         }
     }
 }

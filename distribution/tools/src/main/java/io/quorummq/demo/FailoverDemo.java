@@ -48,9 +48,9 @@ final class FailoverDemo {
     void run(LocalNode leader) throws Exception {
         var access = cluster.access();
         var clients = new ArrayList<CmqClient>();
-        steps.title("The leader dies while messages flow over every protocol");
-        try (var core = steps.step("core: a client for the flow logs in", () -> JmsClient.core(access));
-                var amqp = steps.step("AMQP: a client for the flow logs in", () -> JmsClient.amqp(access))) {
+        steps.title("The leader fails while messages are being sent over all protocols");
+        try (var core = steps.step("core: a producer logs in", () -> JmsClient.core(access));
+                var amqp = steps.step("AMQP: a producer logs in", () -> JmsClient.amqp(access))) {
             for (var endpoint : access.cmq()) {
                 clients.add(new CmqClient(endpoint, access.credential(), CmqClientSettings.DEFAULT, clock, random));
             }
@@ -66,7 +66,7 @@ final class FailoverDemo {
 
     private void loseTheLeader(LocalNode leader, Flow flow, List<CmqClient> clients, JmsClient core, JmsClient amqp)
             throws Exception {
-        steps.step(MESSAGES + " messages are acknowledged, by CMQ, core and AMQP", () -> {
+        steps.step(MESSAGES + " messages are acknowledged over CMQ, core and AMQP", () -> {
             clients.get(0).createQueue(QUEUE, Map.of()).get();
             flow.add("CMQ", Flow.byAnyOf(clients, QUEUE));
             flow.add("core", text -> core.send(QUEUE, text));
@@ -75,7 +75,8 @@ final class FailoverDemo {
         });
         var killed = nanoTime.getAsLong();
         var next = steps.step(
-                "kill -9 " + leader.pid() + ": " + leader.label() + ", which leads, is gone; another node leads",
+                "kill -9 " + leader.pid() + ": the leader " + leader.label()
+                        + " is killed, and another node is elected",
                 cluster::stages,
                 () -> {
                     leader.kill();
@@ -85,12 +86,12 @@ final class FailoverDemo {
             flow.awaitAcknowledged(1, FLOW_MAX);
             return true;
         });
-        steps.tell("the flow stood still for "
+        steps.tell("sending was interrupted for "
                 + Duration.ofNanos(flow.lastAcknowledgement() - killed).toMillis() + " ms");
         steps.step(
-                MESSAGES + " further messages are acknowledged, " + leader.label() + " being dead",
+                MESSAGES + " more messages are acknowledged while " + leader.label() + " is down",
                 () -> flow.awaitAcknowledged(MESSAGES, FLOW_MAX));
-        steps.step("a new process of " + leader.label() + " catches up while messages flow", cluster::stages, () -> {
+        steps.step(leader.label() + " restarts and catches up while messages are being sent", cluster::stages, () -> {
             leader.start();
             cluster.awaitStarted(WHOLE_MAX);
             return flow.awaitAcknowledged(MESSAGES, FLOW_MAX);
@@ -100,18 +101,18 @@ final class FailoverDemo {
     private void nothingIsLost(Flow flow, CmqClient cmq) throws Exception {
         steps.title("Nothing was lost");
         var acknowledged = flow.acknowledged();
-        var received = steps.step("CMQ:  all messages of the queue are received and deleted", () -> drained(cmq));
+        var received = steps.step("CMQ:  all messages in the queue are received and deleted", () -> drained(cmq));
         steps.step("all " + acknowledged.size() + " acknowledged messages are among them", () -> {
             var lost = new TreeSet<>(acknowledged);
             lost.removeAll(received.keySet());
-            expect("what was lost", new TreeSet<String>(), lost);
+            expect("lost messages", new TreeSet<String>(), lost);
             return true;
         });
         var more = new TreeSet<>(received.keySet());
         more.removeAll(acknowledged);
         var twice = received.values().stream().filter(times -> times > 1).count();
-        steps.tell("of " + flow.unknown() + " sends that were cut off " + more.size() + " are stored too; " + twice
-                + " messages came twice, because a client sent them again");
+        steps.tell("of " + flow.unknown() + " interrupted sends, " + more.size() + " were stored anyway; " + twice
+                + " messages were duplicated because a client resent them");
         steps.step("CMQ:  DeleteQueue " + QUEUE, () -> cmq.deleteQueue(QUEUE).get());
     }
 
@@ -124,7 +125,7 @@ final class FailoverDemo {
                 if (!takesABatch(cmq, received) && isEmpty(cmq)) {
                     return received;
                 }
-                expect("the queue is empty in time", nanoTime.getAsLong() < end);
+                expect("the queue is drained in time", nanoTime.getAsLong() < end);
             } catch (ExecutionException cutOff) {
                 if (nanoTime.getAsLong() > end) {
                     throw cutOff;
@@ -141,7 +142,7 @@ final class FailoverDemo {
         batch.forEach(message -> received.merge(message.body(), 1, Integer::sum));
         var handles = batch.stream().map(ReceivedMessage::receiptHandle).toList();
         expect(
-                "deletes that failed",
+                "failed deletes",
                 List.of(),
                 cmq.batchDeleteMessage(QUEUE, handles).get());
         return true;

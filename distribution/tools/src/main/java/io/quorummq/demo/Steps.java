@@ -74,13 +74,13 @@ final class Steps {
     /** Refuses an outcome that is not the promised one. */
     static void expect(String what, Object promised, Object found) {
         if (!Objects.equals(promised, found)) {
-            throw new DemoFailure(what + " is '" + found + "', promised was '" + promised + "'");
+            throw new DemoFailure(what + ": expected '" + promised + "' but was '" + found + "'");
         }
     }
 
     static void expect(String what, boolean holds) {
         if (!holds) {
-            throw new DemoFailure("not so: " + what);
+            throw new DemoFailure("check failed: " + what);
         }
     }
 }

@@ -29,16 +29,16 @@ final class TopicDemo {
     }
 
     void run(JmsClient jms) throws Exception {
-        steps.title("A topic: one publish to a queue, a JMS subscriber and an HTTP endpoint");
+        steps.title("A topic: one published message reaches a queue, a JMS subscriber and an HTTP endpoint");
         steps.step("CMQ:  CreateTopic " + TOPIC, () -> call("CreateTopic", Map.of()));
         steps.step(
-                "CMQ:  Subscribe the queue " + queue + ", to messages with the tag sport",
+                "CMQ:  Subscribe queue " + queue + " to messages with the tag sport",
                 () -> subscribe("to-queue", "queue", queue));
         try (var endpoint = new HttpReceiver();
                 var subscriber =
-                        steps.step("AMQP: a Qpid JMS client subscribes to all of it", () -> jms.subscribe(TOPIC))) {
+                        steps.step("AMQP: a Qpid JMS client subscribes to all messages", () -> jms.subscribe(TOPIC))) {
             steps.step(
-                    "CMQ:  Subscribe " + endpoint.address() + ", to the tag sport too",
+                    "CMQ:  Subscribe " + endpoint.address() + " to messages with the tag sport",
                     () -> subscribe("to-endpoint", "http", endpoint.address()));
             steps.step("CMQ:  PublishMessage 'rain', then 'goal' with the tag sport", () -> {
                 call("PublishMessage", Map.of("msgBody", "rain"));
@@ -48,12 +48,15 @@ final class TopicDemo {
                 received("rain", Optional.ofNullable(subscriber.receiveBody(String.class, LONG.toMillis())));
                 return received("goal", Optional.ofNullable(subscriber.receiveBody(String.class, LONG.toMillis())));
             });
-            steps.step("HTTP: the endpoint was posted 'goal'", () -> received("goal", endpoint.next(LONG)));
-            steps.step("CMQ:  ReceiveMessage from " + queue + " gives 'goal' alone", () -> {
+            steps.step("HTTP: the endpoint received 'goal'", () -> received("goal", endpoint.next(LONG)));
+            steps.step("CMQ:  ReceiveMessage from " + queue + " returns only 'goal'", () -> {
                 var found = Demo.of(cmq.receiveMessage(queue, LONG));
                 received("goal", found.map(ReceivedMessage::body));
                 Demo.of(cmq.deleteMessage(queue, found.orElseThrow().receiptHandle()));
-                expect("messages left", 0L, Demo.of(cmq.queueAttributes(queue)).activeMessages());
+                expect(
+                        "remaining messages",
+                        0L,
+                        Demo.of(cmq.queueAttributes(queue)).activeMessages());
                 return true;
             });
             steps.step("CMQ:  Unsubscribe both", () -> {

@@ -34,7 +34,7 @@ public final class ClassicClient {
             return JakartaView.of(
                     Class.forName(kind).getConstructor(String.class).newInstance(uri));
         } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("the client library of ActiveMQ Classic cannot be used", e);
+            throw new IllegalStateException("failed to use the ActiveMQ Classic client library", e);
         }
     }
 
@@ -69,7 +69,7 @@ public final class ClassicClient {
             classic.getClass().getMethod("addTransportListener", kind).invoke(classic, listener);
             return true;
         } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("the client library of ActiveMQ Classic cannot be used", e);
+            throw new IllegalStateException("failed to use the ActiveMQ Classic client library", e);
         }
     }
 }

@@ -68,7 +68,7 @@ final class JakartaView implements InvocationHandler {
         try {
             return Class.forName((type.getName().startsWith(JAVAX) ? JAKARTA : JAVAX) + simple);
         } catch (ClassNotFoundException e) {
-            throw new IllegalStateException("only one JMS API has " + simple, e);
+            throw new IllegalStateException(simple + " exists in only one of the two JMS APIs", e);
         }
     }
 

@@ -26,7 +26,8 @@ public record JavaHeap(long pid) {
                     .start();
             if (!process.waitFor(ANSWER_SECONDS_MAX, TimeUnit.SECONDS)) {
                 process.destroyForcibly();
-                throw new IOException("process " + pid + " did not answer jcmd within " + ANSWER_SECONDS_MAX + " s");
+                throw new IOException(
+                        "process " + pid + " did not respond to jcmd within " + ANSWER_SECONDS_MAX + " s");
             }
             return parse(pid, Files.readString(answer, UTF_8));
         } finally {
@@ -39,7 +40,7 @@ public record JavaHeap(long pid) {
         var total = TOTAL.matcher(histogram);
         if (!total.find()) {
             var told = histogram.strip().lines().reduce((first, last) -> last).orElse("nothing");
-            throw new IOException("jcmd " + pid + " GC.class_histogram said: " + told);
+            throw new IOException("unexpected output from jcmd " + pid + " GC.class_histogram: " + told);
         }
         return Long.parseLong(total.group(1));
     }

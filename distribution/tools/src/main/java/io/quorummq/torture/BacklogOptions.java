@@ -18,21 +18,21 @@ final class BacklogOptions {
     @Option(
             names = "--backlog-queues",
             paramLabel = "N",
-            description = "number of queues that the fault many-queues fills (default: 12)")
+            description = "Number of queues that the many-queues fault fills (default: 12)")
     private int queues = BacklogSize.DEFAULT.queues();
 
     @Option(
             names = "--backlog-queue-size",
             paramLabel = "SIZE",
-            description = "total size of the message bodies in each of these queues, in bytes or with K, M or G"
-                    + " (default: 25M)")
+            description = "Total size of the message bodies in each backlog queue, in bytes or with the suffix K, M"
+                    + " or G (default: 25M)")
     private @Nullable String queueSize;
 
     @Option(
             names = "--backlog-bodies",
             paramLabel = "SIZE",
             split = ",",
-            description = "body sizes that the messages of each of these queues use in turn, separated by commas"
+            description = "Comma-separated body sizes that the messages of each backlog queue cycle through"
                     + " (default: 50K)")
     private @Nullable List<String> bodies;
 

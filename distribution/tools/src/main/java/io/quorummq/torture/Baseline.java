@@ -52,7 +52,7 @@ public record Baseline(Map<String, Long> heapBytes, Map<String, Long> diskBytes)
         after.forEach((node, bytes) -> {
             var was = before.getOrDefault(node, 0L);
             if (bytes > was + slack) {
-                found.add("%s of %s is %d MB, %d MB before".formatted(what, node, bytes >> 20, was >> 20));
+                found.add("%s usage of %s is %d MB, up from %d MB".formatted(what, node, bytes >> 20, was >> 20));
             }
         });
     }

@@ -21,7 +21,7 @@ final class Nemesis {
     /** @param pairs whether two strike together at times, which no cluster bears if each takes a node away */
     Nemesis(List<Fault> faults, boolean pairs, Random random) {
         if (faults.isEmpty()) {
-            throw new IllegalArgumentException("no faults; allowed: one at least");
+            throw new IllegalArgumentException("at least one fault is required");
         }
         this.faults = List.copyOf(faults);
         companions = pairs ? faults.stream().filter(Fault::strikesBesideOthers).toList() : List.of();

@@ -30,9 +30,10 @@ import picocli.CommandLine.Spec;
 /** Breaks a cluster of its own under load, in every way this machine allows, and judges whether it kept its promises. */
 @Command(
         name = "torture",
-        description = "Make a cluster of three nodes on this machine, put load on its queues and a topic over all"
-                + " protocols, break it in many ways, and judge by what the clients were told: nothing acknowledged lost, nothing twice that must"
-                + " not be, nothing early. Exit code 0: every promise was kept.",
+        description = "Run a fault-injection test. Creates a three-node cluster on this machine, sends messages to"
+                + " its queues and a topic over all protocols, injects faults, and checks what the clients"
+                + " observed: no acknowledged message is lost, there are no forbidden duplicates, and no message"
+                + " is delivered early. Exit code 0 means that all guarantees held.",
         mixinStandardHelpOptions = true)
 public final class TortureCommand implements Callable<Integer> {
     private static final int FAILED = 1;
@@ -46,20 +47,17 @@ public final class TortureCommand implements Callable<Integer> {
     private final Map<String, String> environment;
     private final LongSupplier nanoTime;
 
-    @Option(names = "--minutes", paramLabel = "N", description = "no fault begins after N minutes")
+    @Option(names = "--minutes", paramLabel = "N", description = "Stop injecting new faults after N minutes")
     private @Nullable Integer minutes;
 
     @Option(
             names = "--rounds",
             paramLabel = "N",
             defaultValue = "1",
-            description = "without --minutes: how often each fault strikes (default: 1)")
+            description = "Number of times each fault is injected, unless --minutes is given (default: 1)")
     private int rounds;
 
-    @Option(
-            names = "--seed",
-            paramLabel = "S",
-            description = "decides the order and what is drawn (default: drawn, and told)")
+    @Option(names = "--seed", paramLabel = "S", description = "Random seed (default: chosen at random and printed)")
     private @Nullable Long seed;
 
     @Option(
@@ -67,55 +65,58 @@ public final class TortureCommand implements Callable<Integer> {
             paramLabel = "NAME",
             split = ",",
             defaultValue = ALL,
-            description = "the faults, by name, separated by commas; all (default): those this machine is able to")
+            description = "Comma-separated names of the faults to inject, or all for every fault that this machine"
+                    + " supports (default: all)")
     private List<String> names = List.of(ALL);
 
-    @Option(names = "--list", description = "list the faults and what each needs of the machine, and do nothing")
+    @Option(names = "--list", description = "List the faults and any prerequisites that this machine lacks, then exit")
     private boolean isList;
 
     @Option(
             names = "--longest",
             paramLabel = "SECONDS",
             defaultValue = "10",
-            description = "no fault leaves broken for longer what it could mend (default: 10)")
+            description = "Maximum time for which a fault is deliberately kept active (default: 10)")
     private int longest;
 
-    @Option(names = "--pairs", description = "every third fault meets a lossy network or a slow disk of the leader")
+    @Option(
+            names = "--pairs",
+            description = "Combine every third fault with a lossy network or a slow disk on the leader")
     private boolean pairs;
 
     @Option(
             names = "--rate",
             paramLabel = "N",
             defaultValue = "400",
-            description =
-                    "messages a second, all protocols together, each copy that a subscription gets counted (default: 400)")
+            description = "Total messages per second across all protocols, counting each copy that a"
+                    + " subscription receives (default: 400)")
     private int rate;
 
     @Option(
             names = "--load",
             paramLabel = "KIND",
             defaultValue = "all",
-            description = "what is sent to: queues, topic (in batches, for high rates), or all (default)")
+            description = "Destinations to send to: queues, topic (in batches, for high rates) or all (default: all)")
     private Outlets outlets = Outlets.ALL;
 
     @Option(
             names = "--message-size",
             paramLabel = "BYTES",
             defaultValue = "512",
-            description = "of each message (default: 512)")
+            description = "Size of each message (default: 512)")
     private int messageSize;
 
     @Option(
             names = "--heap",
             paramLabel = "SIZE",
             defaultValue = "256m",
-            description = "of each node, as -Xmx takes it (default: 256m)")
+            description = "Heap size of each node, in the format of -Xmx (default: 256m)")
     private String heap = "256m";
 
     @Option(
             names = "--optimizing-compiler",
-            description = "run the nodes with the optimizing JIT compiler, as in production: slower to start, but"
-                    + " faster for a large backlog")
+            description = "Run the nodes with the optimizing JIT compiler, as in production. Startup is slower, but"
+                    + " a large backlog is processed faster")
     private boolean usesOptimizingCompiler;
 
     @Mixin
@@ -125,15 +126,14 @@ public final class TortureCommand implements Callable<Integer> {
             names = "--election-timeout",
             paramLabel = "MS",
             defaultValue = "1500",
-            description = "after which a silent leader is replaced, in milliseconds (default: 1500)")
+            description = "Time after which an unresponsive leader is replaced, in milliseconds (default: 1500)")
     private int electionTimeout;
 
     @Option(
             names = "--directory",
             paramLabel = "DIR",
-            description =
-                    "where the cluster is made, and deleted in the end; not there yet (default: in the system's directory for"
-                            + " temporary files)")
+            description = "Directory in which to create the cluster. It must not exist yet and is deleted"
+                    + " afterward (default: in the system's temporary directory)")
     private @Nullable Path directory;
 
     @Spec
@@ -163,7 +163,7 @@ public final class TortureCommand implements Callable<Integer> {
             var missing = missing(fault);
             out.printf("%-34s %s%n", fault.name(), fault.about());
             if (!missing.isEmpty()) {
-                out.printf("%-34s   not on this machine: %s%n", "", String.join("; ", missing));
+                out.printf("%-34s   not supported on this machine: %s%n", "", String.join("; ", missing));
             }
         }
     }
@@ -176,7 +176,7 @@ public final class TortureCommand implements Callable<Integer> {
         require("--message-size", messageSize, BODY_MIN, BODY_MAX);
         require("--election-timeout", electionTimeout, 100, 60_000);
         if (!heap.matches("[1-9][0-9]{0,6}[mg]")) {
-            throw wrong("--heap=" + heap, "a number and m or g");
+            throw wrong("--heap=" + heap, "a number followed by m or g");
         }
         return new TortureSettings(
                 place(),
@@ -199,7 +199,7 @@ public final class TortureCommand implements Callable<Integer> {
             return Files.createTempDirectory("quorummq-torture-").resolve("cluster");
         }
         if (Files.exists(place)) {
-            throw wrong("--directory=" + place, "a directory that is not there yet");
+            throw wrong("--directory=" + place, "a directory that does not exist yet");
         }
         return place.toAbsolutePath().normalize();
     }

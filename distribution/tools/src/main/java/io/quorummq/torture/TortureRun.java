@@ -80,7 +80,7 @@ public final class TortureRun {
                 cluster.rehearse(REHEARSALS);
                 cluster.startAll();
                 cluster.awaitStarted(WHOLE_MAX);
-                tell(cluster.awaitLeader(WHOLE_MAX).label() + " leads");
+                tell(cluster.awaitLeader(WHOLE_MAX).label() + " is the leader");
                 isSound = torture(cluster, baseline(cluster))
                         && cluster.outOfMemoryErrors().isEmpty();
             } finally {
@@ -143,14 +143,14 @@ public final class TortureRun {
         }
         requireSoundAtRest(history);
         var baseline = Baseline.of(cluster.nodes());
-        tell("empty: " + baseline);
+        tell("baseline with empty queues: " + baseline);
         return baseline;
     }
 
     private static void requireSoundAtRest(History history) {
         var verdict = history.verdict();
         if (!verdict.isSound()) {
-            throw new FaultFailure("without any fault: " + verdict.complaint());
+            throw new FaultFailure("guarantees were violated before any fault was injected: " + verdict.complaint());
         }
     }
 
@@ -169,7 +169,7 @@ public final class TortureRun {
             Pause.real().of(BEGINNING);
             var before = load.messages();
             Pause.real().of(WARM_UP);
-            tell("%d messages a second are acknowledged".formatted((load.messages() - before) / WARM_UP.toSeconds()));
+            tell("%d messages per second are acknowledged".formatted((load.messages() - before) / WARM_UP.toSeconds()));
             var ground = new StruckGround(cluster, load, settings.seed(), this::tell, nanoTime);
             isWhole = strike(ground);
             isInTime = !ground.hasMissed();
@@ -179,7 +179,7 @@ public final class TortureRun {
                 load.stopSending();
                 load.drain(DRAIN_MAX);
                 if (load.hasReconnected()) {
-                    tell("a JMS consumer held messages back until it made a new connection");
+                    tell("a JMS consumer did not receive some messages until it reconnected");
                 }
                 load.failEndpoint(false);
                 if (settings.outlets().hasQueues()) {
@@ -206,7 +206,7 @@ public final class TortureRun {
 
     /** What was deleted only in a memory comes again now, and what waited for the endpoint that failed. */
     private void restart(LocalCluster cluster, History history) throws Exception {
-        tell("drained; all nodes are killed and started once more");
+        tell("drained; killing and restarting all nodes");
         history.broken();
         cluster.killAll();
         cluster.startAll();
@@ -214,7 +214,7 @@ public final class TortureRun {
         history.healed();
         try (var load = load(cluster, history)) {
             if (settings.outlets().hasQueues()) {
-                tell(load.takeRewound() + " messages came again after a rewind");
+                tell(load.takeRewound() + " messages were redelivered after a rewind");
             }
             load.startConsumers();
             load.drain(DRAIN_MAX);

@@ -147,7 +147,7 @@ class BenchCommandTest {
             int code = run("--endpoint=" + server.endpoint(), "--messages=20", "--poll-wait=0", "--quiet=1");
 
             assertThat(code).isEqualTo(1);
-            assertThat(err.toString()).contains("1 of 20 confirmed messages never came out");
+            assertThat(err.toString()).contains("1 of 20 confirmed messages were never received");
             assertThat(out.toString()).contains("20 confirmed, 1 missing").contains("FAILED");
         }
     }
@@ -234,7 +234,7 @@ class BenchCommandTest {
             int code = run("--endpoint=" + server.endpoint(), "--messages=20", "--delay=1h", "--poll-wait=0");
 
             assertThat(code).isEqualTo(1);
-            assertThat(err.toString()).contains("20 messages came before they were due, one by 3599");
+            assertThat(err.toString()).contains("20 messages were received before they were due, by up to 3599");
             assertThat(out.toString()).contains("20 early").contains("FAILED");
         }
     }
@@ -310,21 +310,21 @@ class BenchCommandTest {
             --protocol=mqtt          | --protocol=mqtt, allowed: cmq, core, amqp
             --target=nothing         | --target=nothing, allowed: NAME=URI
             --server-pid=x           | --server-pid=x, allowed: PID or NAME=PID
-            --server-pid=99999999    | no process 99999999
+            --server-pid=99999999    | process 99999999 is not running
             --queues=0               | --queues=0, allowed
             --rounds=0               | --rounds=0, allowed: 1 to
-            --idle-polls=0           | --idle-polls=0, allowed: 1 and more
+            --idle-polls=0           | --idle-polls=0, allowed: 1 or more
             --delay=10               | --delay=10, allowed: FROM..TO or one duration
             --delay=500ms            | --delay=500ms, allowed for target server: whole seconds
-            --delay=1h..90d          | --delay=1h..90d, allowed: to 24h when consumers wait
+            --delay=1h..90d          | --delay=1h..90d, allowed: up to 24h when consumers wait
             --delay=x=1s             | --delay=x=1s, allowed: the name of a target: server
             --delay-from=now         | --delay-from=now, allowed: send, start
             --server-data=/nowhere   | --server-data=/nowhere, allowed: a directory
-            --subscriptions=1        | --subscriptions, allowed: with --no-consume
+            --subscriptions=1        | --subscriptions requires --no-consume
             --subscriptions=0        | --subscriptions=0, allowed: 1 to 500
             --subscriptions=x=1      | --subscriptions=x=1, allowed: the name of a target: server
-            --server-heap            | --server-heap, allowed: with a --server-pid for target server
-            --user=x                 | --user and --password are needed together
+            --server-heap            | --server-heap requires a --server-pid for target server
+            --user=x                 | --user and --password must be specified together
             """)
     void aWrongOptionSaysWhatIsAllowed(String option, String text) {
         assertThat(run(option)).isEqualTo(2);

@@ -29,7 +29,7 @@ class ProcessUsageTest {
     void aProcessThatIsGoneIsNamed() {
         assertThatThrownBy(() -> ProcessUsage.of(List.of(99_999_999L)))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("no process 99999999");
+                .hasMessageContaining("process 99999999 is not running");
     }
 
     @Test

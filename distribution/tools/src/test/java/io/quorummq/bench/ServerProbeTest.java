@@ -67,6 +67,6 @@ class ServerProbeTest {
     void aProcessWithoutAHeapToSeeIsNamed() {
         assertThatThrownBy(() -> JavaHeap.parse(4711, "4711:\nUnable to open socket file\n"))
                 .isInstanceOf(IOException.class)
-                .hasMessage("jcmd 4711 GC.class_histogram said: Unable to open socket file");
+                .hasMessage("unexpected output from jcmd 4711 GC.class_histogram: Unable to open socket file");
     }
 }

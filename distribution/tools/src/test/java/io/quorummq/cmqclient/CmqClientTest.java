@@ -246,7 +246,7 @@ class CmqClientTest {
                 var client = client(server)) {
             assertThat(failure(client.clearQueue("q")))
                     .isInstanceOf(CmqTransportException.class)
-                    .hasMessageContaining("not a CMQ answer");
+                    .hasMessageContaining("not a CMQ response");
 
             server.answersStatus(413);
 

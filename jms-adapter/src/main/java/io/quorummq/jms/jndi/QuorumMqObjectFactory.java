@@ -27,7 +27,7 @@ public final class QuorumMqObjectFactory implements ObjectFactory {
         var uri = text(reference, QuorumMqConnectionFactory.URI);
         if (uri == null) {
             throw new NamingException(
-                    "the reference " + name + " to a connection factory has no " + QuorumMqConnectionFactory.URI);
+                    "The connection factory reference " + name + " has no " + QuorumMqConnectionFactory.URI);
         }
         return new QuorumMqConnectionFactory(
                 uri,

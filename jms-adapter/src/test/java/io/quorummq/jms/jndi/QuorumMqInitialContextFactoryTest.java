@@ -81,7 +81,7 @@ final class QuorumMqInitialContextFactoryTest {
         assertThatThrownBy(() -> context("connectionfactory.cf", "tcp://one"))
                 .isInstanceOf(NamingException.class)
                 .hasMessageContaining("property connectionfactory.cf")
-                .hasMessageContaining("allowed is quorummq://");
+                .hasMessageContaining("expected quorummq://");
     }
 
     @Test

@@ -32,10 +32,14 @@ final class FencingErrorListener implements IOCriticalErrorListener {
     @Override
     public void onIOException(Throwable failure, @Nullable String message, @Nullable String file) {
         if (files.isFenced()) {
-            LOG.debug("{} failed after this node stopped leading: {}", file, message);
+            LOG.debug("I/O on {} failed after this node stopped being the leader: {}", file, message);
             return;
         }
-        LOG.error("The engine cannot go on with {}: {}", file == null ? "its files" : file, message, failure);
-        files.fence("the engine cannot go on: " + message);
+        LOG.error(
+                "Critical I/O error on {}: {}. This node will step down as leader.",
+                file == null ? "the broker's files" : file,
+                message,
+                failure);
+        files.fence("critical I/O error in the broker: " + message);
     }
 }

@@ -74,7 +74,10 @@ final class PageCleanup extends EngineCursors {
             try {
                 var unused = scheduleCleanup();
             } catch (RejectedExecutionException e) {
-                LOG.debug("The pages of {} are cleaned up at the next start", store.getAddress(), e);
+                LOG.debug(
+                        "Could not schedule the page cleanup of address {}; it will run at the next start",
+                        store.getAddress(),
+                        e);
             }
         }
     }
@@ -90,7 +93,7 @@ final class PageCleanup extends EngineCursors {
 
             @Override
             public void onError(int code, String message) {
-                LOG.debug("{} stays, as its file does: {}", deleted, message);
+                LOG.debug("Keeping the records of {} because its file was not deleted: {}", deleted, message);
             }
         });
     }
@@ -99,7 +102,11 @@ final class PageCleanup extends EngineCursors {
         try {
             super.onDeletePage(deleted);
         } catch (Exception e) {
-            LOG.warn("What was consumed of {}, which is gone, is remembered until the next start", deleted, e);
+            LOG.warn(
+                    "Failed to delete the acknowledgement records of deleted page {}; they are kept until the"
+                            + " next start",
+                    deleted,
+                    e);
         }
     }
 }

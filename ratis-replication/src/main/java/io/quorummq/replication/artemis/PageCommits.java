@@ -70,7 +70,7 @@ final class PageCommits {
         try {
             executor.execute(this::release);
         } catch (RejectedExecutionException e) {
-            LOG.debug("The engine has ended; nobody sees what waited", e);
+            LOG.debug("The broker has stopped; committed paged messages will not be made visible", e);
         }
     }
 
@@ -103,7 +103,10 @@ final class PageCommits {
             try {
                 task.run();
             } catch (RuntimeException e) {
-                LOG.error("A message that was committed is not shown before the next start", e);
+                LOG.error(
+                        "Failed to make a committed paged message visible; it will not be delivered until the"
+                                + " next start",
+                        e);
             }
         }
     }

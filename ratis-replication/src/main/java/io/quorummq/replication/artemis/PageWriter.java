@@ -208,7 +208,11 @@ final class PageWriter extends PageTimedWriter {
             executor.execute(this);
             booked = true;
         } catch (RejectedExecutionException e) {
-            LOG.debug("{} messages are not written to the pages of {}", gathered.size(), pages.name(), e);
+            LOG.debug(
+                    "Could not schedule the write of {} messages to the pages of address {}",
+                    gathered.size(),
+                    pages.name(),
+                    e);
         }
     }
 
@@ -245,7 +249,7 @@ final class PageWriter extends PageTimedWriter {
             }
         } catch (Exception | Error e) {
             // the page in memory and the page in the log may differ now
-            pages.fence("the pages of " + pages.name() + " cannot be written: " + e);
+            pages.fence("failed to write the pages of " + pages.name() + ": " + e);
             fail(batch, e);
             return;
         } finally {
@@ -308,7 +312,10 @@ final class PageWriter extends PageTimedWriter {
             // not here: a transaction or a sender may hold a lock that waits for the log, or for the storage manager
             executor.execute(() -> batch.forEach(write -> refuse(write, reason)));
         } catch (RejectedExecutionException e) {
-            LOG.debug("The senders to {} have gone", pages.name(), e);
+            LOG.debug(
+                    "Could not report a failed page write to the senders to address {}; the broker has stopped",
+                    pages.name(),
+                    e);
         }
         end(batch);
     }
@@ -324,9 +331,9 @@ final class PageWriter extends PageTimedWriter {
                     .failed(
                             write.answer(),
                             ActiveMQExceptionType.IO_ERROR.getCode(),
-                            "the page write to " + pages.name() + " is not confirmed: " + reason.getMessage());
+                            "the page write to " + pages.name() + " was not confirmed: " + reason.getMessage());
         } catch (RuntimeException e) {
-            LOG.warn("A sender to {} could not be refused", pages.name(), e);
+            LOG.warn("Failed to report a failed page write to a sender to address {}", pages.name(), e);
         }
     }
 
@@ -360,7 +367,11 @@ final class PageWriter extends PageTimedWriter {
                 nanosLeft = changed.awaitNanos(nanosLeft);
             }
             if (booked || batchesInFlight > 0) {
-                LOG.warn("The last page write to {} takes longer than {} s", pages.name(), LAST_COMMIT_SECONDS_MAX);
+                LOG.warn(
+                        "The last page write to address {} did not complete within {} s; stopping without"
+                                + " waiting for it",
+                        pages.name(),
+                        LAST_COMMIT_SECONDS_MAX);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -116,7 +116,7 @@ final class ReplicatedFile implements SequentialFile {
                 found.get().delete();
             }
         } catch (FencedException e) {
-            LOG.debug("{} is not deleted", name, e);
+            LOG.debug("Did not delete {} because this node is no longer the leader", name, e);
         }
     }
 

@@ -75,7 +75,7 @@ final class ReplicatedPages extends PagingStoreFactoryNIO {
         for (var directory : directories()) {
             var address = addressOf(directory);
             if (address.isEmpty()) {
-                LOG.warn("{}/{} are not pages: {} is missing or empty", PAGES, directory, ADDRESS_FILE);
+                LOG.warn("Ignoring paging directory {}/{}: {} is missing or empty", PAGES, directory, ADDRESS_FILE);
                 continue;
             }
             stores.add(new ReplicatedPagingStore(

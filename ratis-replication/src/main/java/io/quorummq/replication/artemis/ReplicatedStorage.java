@@ -47,8 +47,8 @@ public final class ReplicatedStorage implements Storage {
     private static void settle(Configuration config) {
         if (config.getJournalRetentionLocation() != null) {
             throw new ConfigurationException(
-                    "journal-retention-directory keeps journal files past the replicated store:"
-                            + " it cannot be used in a cluster");
+                    "journal-retention-directory cannot be used in a cluster, because it keeps journal"
+                            + " files outside the replicated store");
         }
         config.setJournalSyncTransactional(true);
         config.setJournalSyncNonTransactional(true);
@@ -64,8 +64,8 @@ public final class ReplicatedStorage implements Storage {
             var length = files.find(name).map(file -> file.length()).orElse((long) bytes);
             if (name.value().endsWith(".amq") && length != bytes) {
                 throw new ConfigurationException(
-                        "journal-file-size is " + bytes + ", but the journal of this cluster has" + " files of "
-                                + length + " bytes: set it back, on all nodes");
+                        "journal-file-size is " + bytes + ", but the journal of this cluster has files of " + length
+                                + " bytes; restore the previous value on all nodes");
             }
         }
     }

@@ -70,7 +70,7 @@ public final class Adoption implements AutoCloseable {
             var start = into.position();
             while (into.hasRemaining()) {
                 if (channel.read(into, offset + into.position() - start) < 0) {
-                    throw new IOException(path + " became shorter while it was read");
+                    throw new IOException(path + " was truncated while it was being read");
                 }
             }
         }

@@ -161,7 +161,7 @@ public final class Backup {
                 }
             }
         } catch (IOException e) {
-            LOG.warn("What was written to {} could not be taken away", directory, e);
+            LOG.warn("Failed to remove the partial copy in {}", directory, e);
         }
     }
 }

@@ -59,8 +59,8 @@ public record BackupNote(UUID cluster, String shard, TableHash state, Instant ta
         });
         var format = value(values, "format", file);
         if (!format.equals(String.valueOf(FORMAT))) {
-            throw new IOException(
-                    file + " has format " + format + ", this program knows format " + FORMAT + ": use a newer program");
+            throw new IOException(file + " has format " + format + ", but this version supports format " + FORMAT
+                    + "; use a newer version of QuorumMQ");
         }
         try {
             var position = new LogPosition(

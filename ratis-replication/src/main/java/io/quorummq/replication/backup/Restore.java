@@ -35,11 +35,11 @@ public final class Restore {
         var note = BackupNote.read(backup);
         try (var stored = StoredBackup.open(new LocalDisk(backup.resolve(Backup.FILES)))) {
             if (!stored.hash().equals(note.state())) {
-                throw new IOException("the backup in " + backup + " is damaged: its files are of " + stored.hash()
-                        + ", it should be " + note.state());
+                throw new IOException("the backup in " + backup + " is damaged: its files have state " + stored.hash()
+                        + ", but the expected state is " + note.state());
             }
             copy(files, stored.restoredManifest(), stored::read);
-            LOG.info("The backup of {} taken at {} was restored to {}", note.cluster(), note.taken(), files);
+            LOG.info("Restored the backup of cluster {}, taken at {}, to {}", note.cluster(), note.taken(), files);
             return note;
         } catch (DamageException | FormatException | StoreFailure e) {
             throw new IOException("the backup in " + backup + " cannot be restored: " + e.getMessage(), e);

@@ -62,7 +62,7 @@ final class Checkpoints {
         Unattended.whenDone(client.takeSnapshot(), (reply, failure) -> {
             if (failure != null || !reply.isSuccess()) {
                 LOG.warn(
-                        "Shard {}: no checkpoint was begun, will be tried again: {}",
+                        "Shard {}: failed to start a checkpoint, will retry: {}",
                         shard,
                         failure == null ? reply.getException() : failure);
             }

@@ -66,7 +66,8 @@ final class ConfigurationFiles {
     static List<Member> first(Path shardDirectory) throws IOException {
         var file = shardDirectory.resolve(FIRST);
         if (!Files.exists(file)) {
-            throw new IOException("there is no " + file + ": this node cannot know with whom its group was formed");
+            throw new IOException(
+                    file + " is missing: this node cannot determine the initial members of its Raft group");
         }
         var members = new ArrayList<Member>();
         for (var line : Files.readAllLines(file)) {
@@ -81,14 +82,14 @@ final class ConfigurationFiles {
         var equals = line.indexOf('=');
         var blank = line.indexOf(' ', Math.max(0, equals));
         if (!line.startsWith(MEMBER) || equals < 0 || blank < 0) {
-            throw new IOException(file + " has a line that is no member: " + line);
+            throw new IOException(file + " has an invalid member line: " + line);
         }
         try {
             var address = NodeAddress.of(line.substring(equals + 1, blank));
             var id = UUID.fromString(line.substring(MEMBER.length(), equals));
             return new Member(id, line.substring(blank + 1), address.host(), address.port());
         } catch (IllegalArgumentException e) {
-            throw new IOException(file + " has a line that is no member: " + line, e);
+            throw new IOException(file + " has an invalid member line: " + line, e);
         }
     }
 
@@ -118,7 +119,7 @@ final class ConfigurationFiles {
     private static synchronized void restore(Path current) throws IOException {
         var kept = current.resolve(KEPT);
         if (index(kept) > index(current.resolve(APPLIED))) {
-            LOG.warn("{} is restored from {}", current.resolve(APPLIED), KEPT);
+            LOG.warn("Restoring the damaged or outdated file {} from {}", current.resolve(APPLIED), KEPT);
             SyncedFiles.replace(current.resolve(APPLIED), Files.readAllBytes(kept));
             SyncedFiles.syncDirectory(current);
         }
@@ -129,7 +130,7 @@ final class ConfigurationFiles {
         try {
             return entry(file).map(LogEntryProto::getIndex).orElse(-1L);
         } catch (IOException e) {
-            LOG.debug("No configuration is known by {}", file, e);
+            LOG.debug("Failed to read a Raft configuration from {}", file, e);
             return -1;
         }
     }
@@ -155,7 +156,7 @@ final class ConfigurationFiles {
         try {
             next = LogEntryProto.parseFrom(configuration.duplicate());
         } catch (InvalidProtocolBufferException e) {
-            throw new IOException("the source's configuration of the group cannot be read", e);
+            throw new IOException("the Raft configuration received from the snapshot source cannot be read", e);
         }
         makeDurable(current, next);
     }

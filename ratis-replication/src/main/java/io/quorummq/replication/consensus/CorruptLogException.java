@@ -9,8 +9,8 @@ public final class CorruptLogException extends IOException {
     private static final long serialVersionUID = 1L;
 
     CorruptLogException(Path file, long offset, String damage) {
-        super(
-                "the Raft log is corrupt: " + file + " at offset " + offset + ": " + damage
-                        + ". This node does not start, so as not to vote with a damaged log. Replace it: quorummq cluster replace");
+        super("the Raft log is corrupt: " + file + " at offset " + offset + ": " + damage
+                + ". This node will not start, because it must not vote with a damaged log. Replace it"
+                + " with: quorummq cluster replace");
     }
 }

@@ -154,7 +154,7 @@ final class Figures {
                 sum += size(file);
             }
         } catch (IOException e) {
-            LOG.debug("The log in {} could not be measured", logDirectory, e);
+            LOG.debug("Failed to determine the size of the Raft log in {}", logDirectory, e);
         }
         return sum;
     }

@@ -116,8 +116,8 @@ final class FileStateMachine extends BaseStateMachine {
     public TransactionContext startTransaction(RaftClientRequest request) throws IOException {
         var transaction = super.startTransaction(request);
         if (!request.getClientId().equals(writer)) {
-            transaction.setException(
-                    new IOException("shard " + shard + " takes no entries from client " + request.getClientId()));
+            transaction.setException(new IOException(
+                    "shard " + shard + " does not accept entries from client " + request.getClientId()));
         }
         return transaction;
     }
@@ -208,7 +208,10 @@ final class FileStateMachine extends BaseStateMachine {
                                 .setConfigurationEntry(configuration)
                                 .build());
             } catch (IOException e) {
-                halt.halt(Halt.LOG_FAILED, "shard " + shard + ": the members could not be made durable: " + e, e);
+                halt.halt(
+                        Halt.LOG_FAILED,
+                        "shard " + shard + ": failed to persist the membership configuration: " + e,
+                        e);
             }
         }
     }
@@ -248,7 +251,8 @@ final class FileStateMachine extends BaseStateMachine {
         }
         if (installationAsked.getAndSet(firstInLog.getIndex()) != firstInLog.getIndex()) {
             LOG.warn(
-                    "Shard {}: this node is too far behind: it has applied {}, the leader's log begins at {}",
+                    "Shard {}: this node is too far behind and needs a snapshot transfer: it has"
+                            + " applied {}, but the leader's log begins at {}",
                     shard,
                     getLastAppliedTermIndex(),
                     firstInLog);

@@ -66,7 +66,7 @@ final class FollowingNode implements LeaderWatch.Follower {
         try {
             server.startLeaderElection(request);
         } catch (IOException | RuntimeException e) {
-            LOG.warn("Could not stand for election; Raft does so by itself a little later", e);
+            LOG.warn("Failed to start an early leader election; Raft will start one after the election timeout", e);
         }
     }
 }

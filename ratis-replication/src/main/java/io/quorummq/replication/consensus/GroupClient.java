@@ -153,7 +153,9 @@ final class GroupClient implements LogSink, Ballot {
         try {
             successful(server.leaderElectionManagement(request));
         } catch (IOException | RuntimeException e) {
-            LOG.warn("This node may be elected again while it stops: {}", e.toString());
+            LOG.warn(
+                    "Failed to pause leader elections; this node may be elected again while it stops: {}",
+                    e.toString());
         }
     }
 

@@ -82,10 +82,9 @@ final class GroupDirectory {
         checkGroup();
         var vote = current().resolve("raft-meta");
         if (formation == Formation.RESTART && !Files.exists(vote)) {
-            throw new IOException("there is no vote in " + vote + ": member " + self.id() + " (node "
-                    + self.label() + ") lost its data and must not vote under its old identity."
-                    + " Admit it anew: quorummq cluster replace "
-                    + self.label());
+            throw new IOException("there is no vote in " + vote + ": member " + self.id() + " (node " + self.label()
+                    + ") lost its data and must not vote under its old identity. Admit it as a new member with:"
+                    + " quorummq cluster replace " + self.label());
         }
     }
 
@@ -107,7 +106,7 @@ final class GroupDirectory {
     /** With whom the group was formed, written down at the first start; nobody for a node that was or will be admitted later. */
     private List<Member> firstMembers(Formation formation) throws IOException {
         if (formation == Formation.FIRST_START && members.isEmpty()) {
-            throw new IllegalArgumentException("a group of nobody cannot be formed");
+            throw new IllegalArgumentException("cannot form a Raft group without members");
         }
         if (formation == Formation.RESTART) {
             return ConfigurationFiles.first(directory);
@@ -119,7 +118,7 @@ final class GroupDirectory {
         var first = ConfigurationFiles.first(directory);
         if (!Set.copyOf(first).equals(Set.copyOf(wanted))) {
             throw new IOException(directory + " belongs to a group that was formed with " + first + ", not with "
-                    + wanted + ": a new node begins with an empty directory");
+                    + wanted + "; a new node must start with an empty directory");
         }
         return first;
     }

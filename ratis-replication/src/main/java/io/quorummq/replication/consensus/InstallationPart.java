@@ -57,8 +57,8 @@ final class InstallationPart implements SnapshotSource, Installer.Behind {
         }
         if (store.checkpointed().index() < Math.max(0, indexMin)) {
             checkpoints.request();
-            throw new PeerRefusal(
-                    "the last checkpoint of this node ends at " + store.checkpointed() + "; a new one is asked for");
+            throw new PeerRefusal("the last checkpoint of this node ends at " + store.checkpointed()
+                    + "; a new one has been requested");
         }
         return store.export();
     }

@@ -133,13 +133,13 @@ final class LeaderWatch implements PeerService {
         var election = bereavedBeside(from, members).thenAccept(others -> {
             if (others.size() + 1 > members.size() / 2
                     && others.stream().allMatch(other -> Bereaved.BY_LOG.compare(own, other) > 0)) {
-                LOG.info("Shard {}: {}, which led, is gone; standing for election", shard, from.label());
+                LOG.info("Shard {}: leader {} is down; starting an election", shard, from.label());
                 bereaved.standInsteadOf(from);
             }
         });
         Unattended.whenDone(election, (done, failed) -> {
             if (failed != null) {
-                LOG.warn("Shard {}: this node could not stand for election", shard, failed);
+                LOG.warn("Shard {}: failed to start an early leader election", shard, failed);
             }
             synchronized (this) {
                 asking = false;

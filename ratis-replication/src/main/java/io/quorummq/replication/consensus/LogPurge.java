@@ -61,7 +61,7 @@ final class LogPurge {
                 return;
             }
         } catch (IOException e) {
-            LOG.warn("Shard {}: the log was not purged", shard, e);
+            LOG.warn("Shard {}: failed to purge the Raft log, will retry", shard, e);
             return;
         }
         var index = holds.limit(checkpoint);

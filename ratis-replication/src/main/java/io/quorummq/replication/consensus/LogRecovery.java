@@ -69,7 +69,11 @@ final class LogRecovery {
     /** Has to come before Ratis reads the log. */
     void dropCoveredLog(Path directory, TermIndex applied) throws IOException {
         if (over) {
-            LOG.info("Shard {}: the log up to {} goes, the files are at {}", shard, log.last(), applied);
+            LOG.info(
+                    "Shard {}: deleting the Raft log up to index {} because the files are already at {}",
+                    shard,
+                    log.last(),
+                    applied);
             LogTail.removeCovered(directory);
         }
     }

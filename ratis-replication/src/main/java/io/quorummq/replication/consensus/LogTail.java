@@ -180,7 +180,7 @@ final class LogTail {
                 }
             }
             if (!onlyZerosFrom(position)) {
-                damage = "after index " + last + " there is something that is no entry";
+                damage = "the data after index " + last + " is not a valid entry";
             }
         }
 
@@ -190,7 +190,8 @@ final class LogTail {
                 throw new CorruptLogException(segment.file(), position, String.valueOf(damage));
             }
             LOG.warn(
-                    "{}: {}, at offset {}, and no entry follows: a write cut short, never acknowledged. Cutting it off.",
+                    "Truncating the torn tail of Raft log segment {}: {}, at offset {}, and no valid"
+                            + " entry follows. The interrupted write was never acknowledged.",
                     segment.file(),
                     damage,
                     position);
@@ -254,7 +255,11 @@ final class LogTail {
                 termRead = entry.getTerm();
                 return index >= indexMin && index <= indexMax ? lengthBytes + body + CHECKSUM_BYTES : -1;
             } catch (InvalidProtocolBufferException e) {
-                LOG.debug("{}: checksum holds at {}, but it is no entry", segment.file(), offset, e);
+                LOG.debug(
+                        "{}: the checksum at offset {} is valid, but the data is not a log entry",
+                        segment.file(),
+                        offset,
+                        e);
                 return -1;
             }
         }

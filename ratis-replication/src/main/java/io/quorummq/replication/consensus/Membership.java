@@ -126,12 +126,13 @@ public final class Membership {
             }
         }
         if (!ids.contains(self)) {
-            return Optional.of("the leader cannot remove itself: hand the leadership over first");
+            return Optional.of("the leader cannot remove itself; transfer leadership first");
         }
         var come = next.stream().filter(member -> !now.contains(member)).count();
         var gone = now.stream().filter(member -> !next.contains(member)).count();
         if (come > 1 || gone > 1) {
-            return Optional.of("one member may come and one go at a time, not " + come + " and " + gone);
+            return Optional.of("at most one member can be added and one removed at a time, but the change adds " + come
+                    + " and removes " + gone);
         }
         return Optional.empty();
     }
@@ -139,10 +140,11 @@ public final class Membership {
     private IOException failed(Throwable failure) {
         var cause = FutureFailure.cause(failure);
         var why = switch (cause.getClass().getSimpleName()) {
-            case "ReconfigurationInProgressException" -> "another change of members is under way";
-            case "ReconfigurationTimeoutException" -> "the new member does not answer";
-            case "SetConfigurationException" -> "the members have changed meanwhile, or too many would";
-            case "NotLeaderException" -> "this node does not lead any more";
+            case "ReconfigurationInProgressException" -> "another membership change is in progress";
+            case "ReconfigurationTimeoutException" -> "the new member does not respond";
+            case "SetConfigurationException" ->
+                "the membership has changed in the meantime, or the request changes too many members";
+            case "NotLeaderException" -> "this node is no longer the leader";
             default -> cause.toString();
         };
         return new IOException("shard " + shard + ": the members were not changed: " + why, cause);

@@ -11,8 +11,9 @@ public final class MissingEntriesException extends IOException {
     private final long indexWanted;
 
     MissingEntriesException(String shard, String why, long indexWanted) {
-        super("shard " + shard + ": " + why + ". Until it has got another node's files up to entry " + indexWanted
-                + " this node neither votes nor serves");
+        super("shard " + shard + ": " + why
+                + ". This node neither votes nor serves clients until it has received a snapshot up to entry "
+                + indexWanted + " from another node");
         this.indexWanted = indexWanted;
     }
 

@@ -50,11 +50,12 @@ final class MovedMembers {
                 var now = List.of(resolver.resolve(member.host()));
                 var before = known.put(member, now);
                 if (before != null && !now.containsAll(before)) {
-                    LOG.info("Node {} has moved to {}", member.label(), now);
+                    LOG.info("Node {} now resolves to {}; reconnecting", member.label(), now);
                     reconnect.accept(member);
                 }
             } catch (UnknownHostException e) {
-                LOG.debug("Node {} has no address now; its connections stay", member.label(), e);
+                LOG.debug(
+                        "Cannot resolve the host name of node {}; keeping its existing connections", member.label(), e);
             }
         }
     }

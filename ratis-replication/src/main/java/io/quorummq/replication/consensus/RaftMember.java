@@ -117,7 +117,7 @@ public final class RaftMember implements AutoCloseable {
     public synchronized void open(Formation formation) throws IOException {
         standing.requireClosed(shard);
         if (isInstalling()) {
-            throw new IllegalStateException("shard " + shard.name() + " is taking files from another node");
+            throw new IllegalStateException("shard " + shard.name() + " is receiving a snapshot from another node");
         }
         openNow(formation);
     }
@@ -163,7 +163,7 @@ public final class RaftMember implements AutoCloseable {
                 .stop();
         synchronized (this) {
             if (isInstalling()) {
-                throw new IOException("shard " + shard.name() + ": another installation has not ended yet");
+                throw new IOException("shard " + shard.name() + ": another snapshot transfer is still in progress");
             }
             if (!(standing instanceof Open open)) {
                 throw closed();
@@ -183,7 +183,7 @@ public final class RaftMember implements AutoCloseable {
         return installer.orElseThrow().installClosed(() -> others, indexMin, limit, fetched -> {
             openWith(fetched);
             if (fetched == null) {
-                throw new IOException("no node gave its files within " + limit);
+                throw new IOException("no node sent its files within " + limit);
             }
         });
     }
@@ -207,7 +207,7 @@ public final class RaftMember implements AutoCloseable {
         try {
             openNow(formation);
         } catch (IOException | RuntimeException e) {
-            halt("could not be opened again after an installation", e);
+            halt("could not be reopened after a snapshot transfer", e);
         }
     }
 
@@ -254,7 +254,7 @@ public final class RaftMember implements AutoCloseable {
                 try {
                     closeNow();
                 } catch (IOException e) {
-                    halt("could not be closed for an installation", e);
+                    halt("could not be closed for a snapshot transfer", e);
                     return;
                 }
                 forgetDamage();
@@ -282,20 +282,20 @@ public final class RaftMember implements AutoCloseable {
             if (wasMember) {
                 standing = new Removed();
                 LOG.error(
-                        "Shard {}: node {} (member {}) was removed from the cluster: it takes no part any more."
-                                + " Its data can be deleted",
+                        "Shard {}: node {} (member {}) was removed from the cluster and no longer"
+                                + " participates. Its data can be deleted",
                         shard.name(),
                         node.self().label(),
                         node.self().id());
             } else if (before instanceof Open open) {
                 LOG.info(
-                        "Shard {}: node {} still waits to be admitted",
+                        "Shard {}: node {} is still waiting to be admitted",
                         shard.name(),
                         node.self().label());
                 openNow(open.again());
             }
         } catch (IOException | RuntimeException e) {
-            LOG.error("Shard {}: leaving the group failed", shard.name(), e);
+            LOG.error("Shard {}: failed to leave the Raft group", shard.name(), e);
         }
     }
 

@@ -37,7 +37,7 @@ final class RedoneLog implements CommittedLog {
         }
         var isShort = Files.getFileStore(directory).getUsableSpace() < FREE_BYTES_MIN;
         if (isShort) {
-            LOG.warn("The log is not kept for a backup any more: the disk is nearly full");
+            LOG.warn("No longer retaining the Raft log for a running backup because the disk is nearly full");
         }
         return isShort;
     }
@@ -59,14 +59,14 @@ final class RedoneLog implements CommittedLog {
         for (var index = into.applied().index() + 1; index <= lastIndex; index++) {
             var entry = raft.get(index);
             if (entry == null) {
-                throw new IOException("entry " + index + " of the log is gone");
+                throw new IOException("entry " + index + " is no longer in the Raft log");
             }
             var position = new LogPosition(entry.getTerm(), index);
             var bytes = entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer();
             if (!entry.hasStateMachineLogEntry() || VerificationEntry.is(bytes)) {
                 into.skip(position);
             } else if (into.apply(position, Entry.decode(bytes)) instanceof ApplyResult.Dropped dropped) {
-                LOG.debug("Entry {} does not count in the copy either: {}", index, dropped);
+                LOG.debug("Entry {} is dropped in the backup copy as well: {}", index, dropped);
             }
         }
     }

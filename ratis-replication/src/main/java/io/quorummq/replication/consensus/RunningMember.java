@@ -128,7 +128,7 @@ final class RunningMember {
     }
 
     private void handOver(UUID successor, Duration limit) {
-        Unattended.logFailure(leaderRole.handOver(successor, limit), "handing over the leadership");
+        Unattended.logFailure(leaderRole.handOver(successor, limit), "transferring leadership");
     }
 
     private LeaderRole newLeaderRole() {
@@ -148,7 +148,7 @@ final class RunningMember {
         checkEnd();
         if (!membership.includesSelf()) {
             LOG.info(
-                    "Shard {}: node {} is no member: it neither votes nor serves until it is admitted",
+                    "Shard {}: node {} is not a member; it neither votes nor serves clients until it" + " is admitted",
                     shard,
                     node.self().label());
         }
@@ -208,7 +208,7 @@ final class RunningMember {
             installation.catchUp();
             checkpoints.requestIfDue();
         } catch (RuntimeException | Error e) {
-            LOG.error("Shard {}: a regular check failed", shard, e);
+            LOG.error("Shard {}: a periodic check failed and will be retried", shard, e);
         }
     }
 
@@ -224,7 +224,8 @@ final class RunningMember {
                 node.halt()
                         .halt(
                                 Halt.LOG_FAILED,
-                                "shard " + shard + ": Ratis closed the Raft group after a failure, see above",
+                                "shard " + shard + ": Ratis closed the Raft group after a failure; see the earlier log"
+                                        + " lines",
                                 null);
             case REMOVED -> leave(true);
             case NOT_ADMITTED -> leave(false);

@@ -25,7 +25,7 @@ sealed interface Standing {
      */
     default void requireClosed(ShardId shard) throws IOException {
         if (running().isPresent()) {
-            throw new IllegalStateException("shard " + shard.name() + " is open already");
+            throw new IllegalStateException("shard " + shard.name() + " is already open");
         }
     }
 

@@ -71,7 +71,7 @@ public final class DiskActions implements DiskGuard.Actions {
         try {
             member.leaderRole().resign().get(HAND_OVER_MAX.toSeconds(), TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException e) {
-            LOG.warn("The leadership was not given up in good order", e);
+            LOG.warn("Failed to transfer leadership cleanly while the disk is nearly full", e);
         }
     }
 }

@@ -108,7 +108,7 @@ public final class DiskGuard {
                 state = next(free);
             } catch (Exception e) {
                 if (told.add("failure")) {
-                    log.warn("{} MB free on the disk: could not be acted upon, tried again", megabytes(free), e);
+                    log.warn("Failed to react to the free disk space of {} MB; will retry", megabytes(free), e);
                 }
             }
             if (state != before) {
@@ -155,7 +155,7 @@ public final class DiskGuard {
             reserve.take();
         } catch (IOException e) {
             if (told.add("reserve")) {
-                log.warn("No space could be put aside on the disk: {}", e.getMessage());
+                log.warn("Failed to allocate the disk space reserve: {}", e.getMessage());
             }
         }
     }
@@ -163,7 +163,7 @@ public final class DiskGuard {
     private State low(long free) throws Exception {
         var reason = "only " + megabytes(free) + " MB are free on the disk, less than " + megabytes(levels.lowBytes());
         if (told.add("low")) {
-            log.warn("{}: sends are refused until there is room", reason);
+            log.warn("Low disk space: {}. Sends are rejected until space is freed", reason);
         }
         actions.refuseSends(reason);
         return State.LOW;
@@ -172,7 +172,7 @@ public final class DiskGuard {
     private State shortOf(long free) throws Exception {
         if (told.add("short")) {
             log.error(
-                    "Only {} MB are free on the disk: giving up the reserve of {} MB and making room",
+                    "Only {} MB are free on the disk; releasing the reserve of {} MB and shortening" + " the Raft log",
                     megabytes(free),
                     megabytes(levels.reserveBytes()));
         }
@@ -184,7 +184,7 @@ public final class DiskGuard {
     private State close(long free) throws Exception {
         var reason = "only " + megabytes(free) + " MB are free on the disk";
         if (told.add("close")) {
-            log.error("{}: this node takes no part until there is room", reason);
+            log.error("Disk full: {}. This node stops participating in the cluster until space is freed", reason);
         }
         actions.close(reason);
         return State.CLOSED;
@@ -192,13 +192,13 @@ public final class DiskGuard {
 
     private State reopen(long free) throws Exception {
         actions.open();
-        log.info("{} MB are free on the disk again: this node takes part again", megabytes(free));
+        log.info("{} MB are free on the disk again; this node is rejoining the cluster", megabytes(free));
         return State.SHORT;
     }
 
     private State relax() throws Exception {
         actions.allowSends();
-        log.info("There is room on the disk again: sends are taken");
+        log.info("There is enough free disk space again; sends are accepted");
         takeReserve();
         return State.ROOMY;
     }

@@ -35,8 +35,8 @@ final class Admission {
     MemberIdentity admit() throws InterruptedException {
         if (cluster.others().isEmpty()) {
             throw new ConfigurationException(
-                    without() + " and no other node to ask in etc/cluster.properties: restore a"
-                            + " backup, or make a new home with 'quorummq create'");
+                    without() + " and etc/cluster.properties lists no other node to ask; restore a backup, or"
+                            + " create a new instance directory with 'quorummq create'");
         }
         while (true) {
             var unknown = new LinkedHashMap<String, String>();
@@ -52,7 +52,7 @@ final class Admission {
             }
             if (!isWaiting) {
                 LOG.info(
-                        "{}; waiting for a node that can tell whether {} was admitted: {}",
+                        "{}; waiting for the leader to confirm whether node {} was admitted: {}",
                         without(),
                         cluster.self(),
                         unknown);
@@ -73,7 +73,7 @@ final class Admission {
         outcomes.forEach((label, outcome) -> {
             if (outcome instanceof Outcome.Answered answered) {
                 answers.add(AdmissionService.parse(label, answered.text()));
-                unknown.put(label, "does not lead");
+                unknown.put(label, "is not the leader");
             } else if (outcome instanceof Outcome.Refused refused) {
                 // another cluster's node at this address, or one that is not up yet: only who leads can say no
                 unknown.put(label, refused.reason());
@@ -95,8 +95,8 @@ final class Admission {
     private ConfigurationException refusal() {
         var label = cluster.self();
         return new ConfigurationException(without() + " and the cluster has not admitted node " + label
-                + ": it lost its data, run 'quorummq cluster replace " + label
-                + "' on another node; or it is new, run 'quorummq cluster add " + label + "=HOST'");
+                + ". If the node lost its data, run 'quorummq cluster replace " + label
+                + "' on another node; if it is new, run 'quorummq cluster add " + label + "=HOST'");
     }
 
     private String without() {

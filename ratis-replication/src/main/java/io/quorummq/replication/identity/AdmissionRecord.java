@@ -39,7 +39,7 @@ public record AdmissionRecord(
                     .filter(state -> state.text().equals(text))
                     .findFirst()
                     .orElseThrow(() -> new IllegalArgumentException(
-                            "state '" + text + "' of an admission; allowed: open, taken, done"));
+                            "invalid admission state '" + text + "'; allowed: open, taken, done"));
         }
 
         private String text() {
@@ -62,8 +62,8 @@ public record AdmissionRecord(
     static AdmissionRecord parse(String line) {
         var fields = line.strip().split("\\s+", -1);
         if (fields.length != FIELDS) {
-            throw new IllegalArgumentException(
-                    "'" + line + "' is no admission; allowed: label, uuid, address, replaced uuid or -, state");
+            throw new IllegalArgumentException("'" + line
+                    + "' is not a valid admission; expected: label, uuid, address, replaced uuid or -," + " state");
         }
         return new AdmissionRecord(
                 fields[0],

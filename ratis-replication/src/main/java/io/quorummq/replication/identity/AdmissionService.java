@@ -36,7 +36,7 @@ public final class AdmissionService implements PeerService {
     @Override
     public CompletableFuture<byte[]> call(byte[] request) {
         try {
-            var values = KeyValues.parse("request to be admitted", new String(request, UTF_8));
+            var values = KeyValues.parse("admission request", new String(request, UTF_8));
             var asking = values.uuid(CLUSTER);
             var label = values.label(LABEL);
             values.end();
@@ -58,7 +58,7 @@ public final class AdmissionService implements PeerService {
     }
 
     static Answer parse(String node, String text) {
-        var values = KeyValues.parse("answer of node " + node, text);
+        var values = KeyValues.parse("response of node " + node, text);
         return switch (values.text(ANSWER)) {
             case "open" -> new Answer.Open(values.uuid(MEMBER));
             case "none" -> new Answer.None();

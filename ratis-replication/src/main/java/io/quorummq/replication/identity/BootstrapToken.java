@@ -28,13 +28,13 @@ public record BootstrapToken(UUID clusterId, String label, Map<String, UUID> mem
                     + "; allowed: one of " + String.join(", ", members.keySet()));
         }
         if (members.values().stream().distinct().count() != members.size()) {
-            throw new IllegalArgumentException("two members have one uuid: " + members);
+            throw new IllegalArgumentException("two members have the same uuid: " + members);
         }
     }
 
     /** The uuid that this node is going to vote by. */
     public UUID member() {
-        return Objects.requireNonNull(members.get(label), "checked when made");
+        return Objects.requireNonNull(members.get(label), "checked in the constructor");
     }
 
     static BootstrapToken parse(String source, String text) {

@@ -41,7 +41,7 @@ public record ClusterConfiguration(UUID clusterId, String self, Map<String, Node
             var other = labels.put(address, NodeLabel.checked(label));
             if (other != null) {
                 throw new IllegalArgumentException(NODE + other + " and " + NODE + label + " are both " + address
-                        + "; allowed: one node at an address");
+                        + "; each node needs its own endpoint");
             }
         });
     }

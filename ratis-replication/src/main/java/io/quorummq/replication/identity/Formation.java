@@ -47,7 +47,7 @@ final class Formation {
         var identity = MemberIdentity.formedBy(token);
         files.write(identity);
         files.dropToken();
-        LOG.info("Formed as member {} ({}) of cluster {}", token.label(), token.member(), token.clusterId());
+        LOG.info("Initialized as member {} ({}) of cluster {}", token.label(), token.member(), token.clusterId());
         return identity;
     }
 
@@ -58,12 +58,12 @@ final class Formation {
 
     private void check(BootstrapToken token) {
         if (!token.clusterId().equals(cluster.clusterId())) {
-            throw new ConfigurationException(files.tokenPath() + " is of cluster " + token.clusterId()
-                    + ", etc/cluster.properties of cluster " + cluster.clusterId());
+            throw new ConfigurationException(files.tokenPath() + " belongs to cluster " + token.clusterId()
+                    + ", but etc/cluster.properties is for cluster " + cluster.clusterId());
         }
         if (!token.label().equals(cluster.self())) {
             throw new ConfigurationException(files.tokenPath() + " is for node " + token.label()
-                    + ", etc/cluster.properties for node " + cluster.self());
+                    + ", but etc/cluster.properties is for node " + cluster.self());
         }
         for (var label : token.members().keySet()) {
             if (!cluster.nodes().containsKey(label)) {
@@ -78,7 +78,7 @@ final class Formation {
         var before = files.forming();
         if (before.isPresent()) {
             if (!before.get().member().equals(member)) {
-                throw new ConfigurationException(files.data() + " was being formed as member "
+                throw new ConfigurationException(files.data() + " was being initialized as member "
                         + before.get().member() + ", but its token is for member " + member);
             }
             return before.get().nonce();
@@ -100,7 +100,7 @@ final class Formation {
                 return;
             }
             if (!line.equals(waitingFor)) {
-                LOG.info("The cluster is formed when all its nodes are up; waiting for {}: {}", line, silent);
+                LOG.info("The cluster will be formed once all its nodes are up; waiting for {}: {}", line, silent);
                 waitingFor = line;
             }
             pause.of(PAUSE);
@@ -119,7 +119,7 @@ final class Formation {
         for (var outcome : outcomes.entrySet()) {
             if (outcome.getValue() instanceof Outcome.Refused refused) {
                 throw new ConfigurationException("node " + outcome.getKey() + " (" + nodes.get(outcome.getKey())
-                        + ") refused: " + refused.reason());
+                        + ") rejected the request to form the cluster: " + refused.reason());
             }
             if (outcome.getValue() instanceof Outcome.Silent none) {
                 silent.put(outcome.getKey(), none.reason());

@@ -12,7 +12,7 @@ import java.util.UUID;
  */
 record FormationRequest(UUID clusterId, String label, UUID member, UUID nonce, String begins, String asked) {
     static FormationRequest parse(String text) {
-        var values = KeyValues.parse("request to be formed", text);
+        var values = KeyValues.parse("cluster formation request", text);
         var request = new FormationRequest(
                 values.uuid("cluster.id"),
                 values.label("node.id"),

@@ -61,29 +61,29 @@ public final class FormationService implements PeerService {
         }
         if (!request.asked().equals(cluster.self())) {
             throw new PeerRefusal("this is node " + cluster.self() + ", not " + request.asked() + ": node."
-                    + request.asked() + " in etc/cluster.properties of node " + label + " has a wrong address");
+                    + request.asked() + " in etc/cluster.properties of node " + label + " has the wrong endpoint");
         }
         if (label.equals(cluster.self())) {
-            throw new PeerRefusal("this is node " + label + " itself: two nodes have one id");
+            throw new PeerRefusal("this is node " + label + " itself: two nodes have the same id");
         }
         var initial = initialMembers().get(label);
         if (initial == null) {
             // whoever came later has not seen the beginning, and must not vouch for what it cannot know
-            throw new PeerRefusal("node " + cluster.self() + " was not there when member " + label
-                    + " was formed, and cannot tell that it never was: quorummq cluster replace " + label);
+            throw new PeerRefusal("node " + cluster.self() + " did not take part in the formation of member " + label
+                    + " and cannot confirm that this is its first start; run: quorummq cluster replace " + label);
         }
         if (!initial.equals(request.member())) {
             throw new PeerRefusal("member " + label + " is " + initial + " here, not " + request.member()
-                    + ": its instance was not made together with this one");
+                    + ": its instance directory was not created together with this node's");
         }
         if (!request.begins().equals(files.begins())) {
-            throw new PeerRefusal("node " + label + " begins with " + described(request.begins()) + ", node "
-                    + cluster.self() + " with " + described(files.begins())
-                    + ": all nodes of a new cluster are restored from the same backup, or none is");
+            throw new PeerRefusal("node " + label + " starts with " + described(request.begins()) + ", but node "
+                    + cluster.self() + " starts with " + described(files.begins())
+                    + ": either all nodes of a new cluster must be restored from the same backup, or none");
         }
         if (!formed.remember(request.member(), request.nonce())) {
             throw new PeerRefusal(
-                    "member " + label + " was formed before and lost its data: quorummq cluster replace " + label);
+                    "member " + label + " was formed before and lost its data; run: quorummq cluster replace " + label);
         }
     }
 

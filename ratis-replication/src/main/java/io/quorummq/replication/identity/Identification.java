@@ -59,28 +59,28 @@ public final class Identification {
                     "waiting for " + formation.waitingFor() + ": a cluster is formed when all its nodes are up");
         }
         return admission.isWaiting()
-                ? Optional.of("waiting for a node that can tell whether this one was admitted")
+                ? Optional.of("waiting for the leader to confirm whether this node was admitted")
                 : Optional.empty();
     }
 
     private MemberIdentity resume(MemberIdentity identity) {
         if (!identity.clusterId().equals(cluster.clusterId())) {
             throw new ConfigurationException(files.data() + " belongs to cluster " + identity.clusterId()
-                    + ", etc/cluster.properties to cluster " + cluster.clusterId());
+                    + ", but etc/cluster.properties is for cluster " + cluster.clusterId());
         }
         if (!identity.label().equals(cluster.self())) {
             throw new ConfigurationException(files.data() + " is the data of node " + identity.label()
-                    + ", etc/cluster.properties is for node " + cluster.self());
+                    + ", but etc/cluster.properties is for node " + cluster.self());
         }
         var token = files.token();
         if (token.isPresent()) {
             if (!token.get().clusterId().equals(identity.clusterId())) {
-                throw new ConfigurationException(files.tokenPath() + " is of cluster "
-                        + token.get().clusterId() + ", but " + files.data() + " belongs to cluster "
-                        + identity.clusterId() + ": remove the token");
+                throw new ConfigurationException(
+                        files.tokenPath() + " is for cluster " + token.get().clusterId() + ", but " + files.data()
+                                + " belongs to cluster " + identity.clusterId() + "; remove the token");
             }
             // a crash came before its deletion, or the bundle was copied over good data: the identity counts
-            LOG.info("The token in {} is superfluous, and goes", files.tokenPath());
+            LOG.info("Deleting unused bootstrap token {}", files.tokenPath());
         }
         files.dropToken();
         return identity;

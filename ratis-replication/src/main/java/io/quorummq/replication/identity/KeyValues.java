@@ -38,13 +38,13 @@ final class KeyValues {
             }
             var equals = stripped.indexOf('=');
             if (equals < 1) {
-                throw new ConfigurationException(
-                        source + ": '" + shown(stripped) + "' is not of the form key=value, nor a comment after #");
+                throw new ConfigurationException(source + ": '" + shown(stripped)
+                        + "' is neither of the form key=value nor a comment starting with #");
             }
             var key = stripped.substring(0, equals).strip();
             var value = new Value(key, stripped.substring(equals + 1).strip());
             if (values.put(key.toLowerCase(Locale.ROOT), value) != null) {
-                throw new ConfigurationException(source + ": " + shown(key) + " stands there twice");
+                throw new ConfigurationException(source + ": " + shown(key) + " appears twice");
             }
         }
         return new KeyValues(source, values);
@@ -70,19 +70,19 @@ final class KeyValues {
 
     /** Refuses what a newer program wrote. */
     KeyValues upToVersion(int known) {
-        int version = take(VERSION, "a number from 1 on", Integer::parseInt);
+        int version = take(VERSION, "an integer of at least 1", Integer::parseInt);
         if (version > known) {
             throw new ConfigurationException(source + " was written by a newer version of QuorumMQ: its format is "
-                    + version + ", this program reads up to " + known);
+                    + version + ", but this version supports formats up to " + known);
         }
         if (version < 1) {
-            throw refused(VERSION, Integer.toString(version), "a number from 1 on");
+            throw refused(VERSION, Integer.toString(version), "an integer of at least 1");
         }
         return this;
     }
 
     String text(String key) {
-        return take(key, "some text", value -> {
+        return take(key, "any non-empty text", value -> {
             if (value.isEmpty()) {
                 throw new IllegalArgumentException("empty");
             }
@@ -115,8 +115,8 @@ final class KeyValues {
     <T> Map<String, T> byLabel(String prefix, String allowed, Function<String, T> reader) {
         left.forEach((key, value) -> {
             if (key.startsWith(prefix) && !NodeLabel.isAllowed(key.substring(prefix.length()))) {
-                throw new ConfigurationException(source + ": " + shown(value.key()) + " names no node; allowed after "
-                        + prefix + ": " + NodeLabel.ALLOWED);
+                throw new ConfigurationException(source + ": " + shown(value.key())
+                        + " does not contain a valid node label; allowed after " + prefix + ": " + NodeLabel.ALLOWED);
             }
         });
         return all(prefix, allowed, reader);

@@ -7,7 +7,7 @@ import java.util.regex.Pattern;
 public final class NodeLabel {
     /** In words, for refusals. */
     public static final String ALLOWED =
-            "1 to 32 of lower-case letters, digits and '-', with a letter or digit first and last, but not 'id'";
+            "1 to 32 lower-case letters, digits and '-', starting and ending with a letter or digit," + " but not 'id'";
 
     private static final Pattern PATTERN = Pattern.compile("[a-z0-9]([a-z0-9-]{0,30}[a-z0-9])?");
     /** {@code node.id} in cluster.properties is the own label. */
@@ -26,7 +26,7 @@ public final class NodeLabel {
      */
     public static String checked(String label) {
         if (!isAllowed(label)) {
-            throw new IllegalArgumentException("node label '" + label + "'; allowed: " + ALLOWED);
+            throw new IllegalArgumentException("invalid node label '" + label + "'; allowed: " + ALLOWED);
         }
         return label;
     }

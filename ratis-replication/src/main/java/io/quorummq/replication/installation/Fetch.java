@@ -108,7 +108,7 @@ public final class Fetch {
                         .getLong();
                 if (cancelled || !stillWanted.test(offer.position())) {
                     throw new CancellationException(
-                            "the installation of " + offer.position() + " is not wanted any more");
+                            "the snapshot transfer of " + offer.position() + " is no longer needed");
                 }
                 arriving.complete(redoUntil);
                 ended = true;
@@ -137,7 +137,11 @@ public final class Fetch {
     private static void ask(Peers peers, String shard, NodeAddress node, byte[] request) {
         Unattended.whenDone(peers.call(node, SnapshotCall.service(shard), request, CALL_LIMIT), (answer, failure) -> {
             if (failure != null) {
-                LOG.debug("Shard {}: {} may not keep what is being copied", shard, node, failure);
+                LOG.debug(
+                        "Shard {}: node {} did not confirm that it retains the data for the snapshot transfer",
+                        shard,
+                        node,
+                        failure);
             }
         });
     }
@@ -147,7 +151,7 @@ public final class Fetch {
         try {
             arriving.abandon();
         } catch (StoreFailure e) {
-            LOG.warn("Shard {}: what was copied so far could not be dropped", shard, e);
+            LOG.warn("Shard {}: failed to delete the partially transferred snapshot", shard, e);
         }
     }
 
@@ -233,7 +237,7 @@ public final class Fetch {
     private byte[] await(NodeAddress source, CompletableFuture<byte[]> answer)
             throws PeerRefusal, IOException, InterruptedException {
         if (cancelled) {
-            throw new CancellationException("the installation was cancelled");
+            throw new CancellationException("the snapshot transfer was canceled");
         }
         try {
             return answer.get(CALL_LIMIT.toSeconds() + 1, TimeUnit.SECONDS);
@@ -243,7 +247,7 @@ public final class Fetch {
             }
             throw new IOException("copying files from " + source + " failed: " + e.getMessage(), e);
         } catch (TimeoutException e) {
-            throw new IOException(source + " does not answer", e);
+            throw new IOException(source + " does not respond", e);
         }
     }
 }

@@ -125,7 +125,7 @@ public final class Installer {
             asked = null;
         }
         if (answer != null) {
-            answer.completeExceptionally(new IOException("another leader was elected during an installation"));
+            answer.completeExceptionally(new IOException("another leader was elected during a snapshot transfer"));
         }
     }
 
@@ -141,7 +141,7 @@ public final class Installer {
         } catch (CancellationException e) {
             LOG.info("Shard {}: {}", shard, e.getMessage());
         } catch (RuntimeException | Error e) {
-            LOG.error("Shard {}: an installation failed", shard, e);
+            LOG.error("Shard {}: snapshot transfer failed", shard, e);
         } finally {
             part.keepLog(false);
             done();
@@ -169,7 +169,7 @@ public final class Installer {
         try {
             SnapshotImport.drop(replica.disk());
         } catch (StoreFailure e) {
-            LOG.warn("Shard {}: what was copied so far could not be dropped: {}", shard, e.toString());
+            LOG.warn("Shard {}: failed to delete the partially transferred snapshot: {}", shard, e.toString());
         }
     }
 
@@ -179,7 +179,7 @@ public final class Installer {
             var fetch = new Fetch(peers, timer, shard, self, replica.disk(), localFiles);
             synchronized (this) {
                 if (stopped) {
-                    throw new CancellationException("the installation was stopped");
+                    throw new CancellationException("the snapshot transfer was stopped");
                 }
                 fetching = fetch;
             }
@@ -191,7 +191,7 @@ public final class Installer {
                     warned.clear();
                 }
                 LOG.info(
-                        "Shard {}: the files of {} are here from {}, {} blocks were fetched",
+                        "Shard {}: received the snapshot at {} from {}; {} blocks were fetched",
                         shard,
                         fetched.position(),
                         source,
@@ -200,12 +200,12 @@ public final class Installer {
             } catch (PeerRefusal | IOException e) {
                 warnOnce(source, e);
             } catch (InterruptedException e) {
-                throw new CancellationException("the installation was interrupted");
+                throw new CancellationException("the snapshot transfer was interrupted");
             } catch (CancellationException e) {
                 throw e;
             } catch (RuntimeException e) {
                 // a full disk, a manifest that is damaged: the old files stand
-                LOG.warn("Shard {}: files from {} could not be installed", shard, source, e);
+                LOG.warn("Shard {}: failed to install the snapshot from {}", shard, source, e);
             }
         }
         return null;
@@ -213,7 +213,7 @@ public final class Installer {
 
     /** It is tried every few seconds, for as long as the others are down. */
     private void warnOnce(NodeAddress source, Exception failure) {
-        var line = "no files from " + source + ": " + failure.getMessage();
+        var line = "could not get a snapshot from " + source + ": " + failure.getMessage();
         boolean fresh;
         synchronized (this) {
             fresh = warned.size() < WARNED_MAX && warned.add(line);
@@ -244,7 +244,8 @@ public final class Installer {
         Unattended.after(
                 timer,
                 RETRY_PAUSE,
-                () -> answer.completeExceptionally(new IOException("no installation yet, it is tried again")));
+                () -> answer.completeExceptionally(
+                        new IOException("the snapshot transfer has not succeeded yet and will be retried")));
     }
 
     /**
@@ -257,7 +258,7 @@ public final class Installer {
     public synchronized CompletableFuture<Void> installClosed(
             Supplier<List<NodeAddress>> others, long indexMin, Duration limit, Finish then) {
         if (working != null) {
-            return CompletableFuture.failedFuture(new IllegalStateException("an installation is running already"));
+            return CompletableFuture.failedFuture(new IllegalStateException("a snapshot transfer is already running"));
         }
         stopped = false;
         var finished = new CompletableFuture<Void>();
@@ -308,7 +309,7 @@ public final class Installer {
                 TimeUnit.NANOSECONDS.timedWait(this, left);
             }
         } catch (InterruptedException e) {
-            throw new CancellationException("the installation was interrupted");
+            throw new CancellationException("the snapshot transfer was interrupted");
         }
     }
 
@@ -353,7 +354,7 @@ public final class Installer {
             Thread.currentThread().interrupt();
         }
         if (working != null) {
-            LOG.warn("Shard {}: an installation takes longer than {} s to end", shard, STOP_SECONDS_MAX);
+            LOG.warn("Shard {}: the snapshot transfer did not stop within {} s", shard, STOP_SECONDS_MAX);
         }
     }
 }

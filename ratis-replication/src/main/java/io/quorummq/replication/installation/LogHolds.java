@@ -54,7 +54,8 @@ public final class LogHolds {
         holds.values().removeIf(hold -> hold.untilNanos() - now < 0);
         if (!holds.isEmpty() && diskIsShort()) {
             LOG.warn(
-                    "The log is no longer kept for {} replicas that are catching up: less than {} MB are free",
+                    "No longer retaining the Raft log for {} replicas that are catching up, because"
+                            + " less than {} MB of disk space are free",
                     holds.size(),
                     freeBytesMin >> 20);
             holds.clear();

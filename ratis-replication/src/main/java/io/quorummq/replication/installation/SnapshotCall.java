@@ -55,7 +55,7 @@ enum SnapshotCall {
                 return call;
             }
         }
-        throw new IllegalArgumentException("call " + code + " is not known here");
+        throw new IllegalArgumentException("unknown snapshot request type " + code);
     }
 
     byte[] request(String shard, UUID target) {

@@ -80,10 +80,10 @@ public final class SnapshotService implements PeerService {
         exports.entrySet().removeIf(each -> {
             if (diskIsShort || each.getValue().untilNanos - now < 0) {
                 LOG.warn(
-                        "Shard {}: sending files to member {} ends: {}",
+                        "Shard {}: aborting the snapshot transfer to member {}: {}",
                         shard,
                         each.getKey(),
-                        diskIsShort ? "the disk is nearly full" : "it has not been heard of for " + LEASE);
+                        diskIsShort ? "the disk is nearly full" : "it has sent no request for " + LEASE);
                 each.getValue().export.close();
                 return true;
             }
@@ -134,7 +134,7 @@ public final class SnapshotService implements PeerService {
             throw new PeerRefusal("shard " + shard + " is closed on this node");
         }
         if (exports.size() >= TARGETS_MAX && !exports.containsKey(target)) {
-            throw new PeerRefusal("this node sends its files to " + TARGETS_MAX + " others already");
+            throw new PeerRefusal("this node is already sending snapshots to " + TARGETS_MAX + " other nodes");
         }
         if (holds.diskIsShort()) {
             throw new PeerRefusal("the disk of this node is nearly full");
@@ -147,7 +147,7 @@ public final class SnapshotService implements PeerService {
             before.export.close();
         }
         holds.hold(target, export.position().index(), LEASE);
-        LOG.info("Shard {}: sending the files of {} to member {}", shard, export.position(), target);
+        LOG.info("Shard {}: sending the snapshot at {} to member {}", shard, export.position(), target);
         var manifest = required(target).manifest;
         return ByteBuffer.allocate(2 * Long.BYTES + Integer.BYTES + configuration.length)
                 .putLong(export.position().term())
@@ -171,7 +171,7 @@ public final class SnapshotService implements PeerService {
         var wanted = SnapshotCall.blocks(request);
         var answerBytes = SnapshotCall.answerBytes(wanted);
         if (answerBytes > SnapshotCall.ANSWER_BYTES_MAX) {
-            throw new PeerRefusal("blocks of " + answerBytes + " bytes were asked for at once");
+            throw new PeerRefusal("too many blocks were requested at once: " + answerBytes + " bytes");
         }
         var answer = ByteBuffer.allocate((int) answerBytes);
         for (var block : wanted) {
@@ -215,7 +215,7 @@ public final class SnapshotService implements PeerService {
 
     private byte[] hold(UUID target, long index) throws PeerRefusal {
         if (!holds.hold(target, index, LEASE)) {
-            throw new PeerRefusal("this node does not keep its log for others now");
+            throw new PeerRefusal("this node currently does not retain its log for other nodes");
         }
         return new byte[0];
     }
@@ -230,7 +230,8 @@ public final class SnapshotService implements PeerService {
     private synchronized LeasedExport required(UUID target) throws PeerRefusal {
         var now = exports.get(target);
         if (now == null) {
-            throw new PeerRefusal("this node sends nothing to member " + target + " any more; begin anew");
+            throw new PeerRefusal(
+                    "this node has no snapshot transfer in progress for member " + target + "; start a new one");
         }
         return now;
     }

@@ -21,7 +21,7 @@ public final class DamageCheckHandler implements LeadershipHandler {
             if (!places.isEmpty()) {
                 throw new IllegalStateException("the files of this node are damaged: " + places.get(0)
                         + (places.size() > 1 ? " and " + (places.size() - 1) + " more" : "")
-                        + "; what differs is taken from another node");
+                        + "; they will be repaired from another node");
             }
         }
         handler.becomeLeader(leadership);

@@ -152,8 +152,8 @@ public final class LeaderFile {
         awaitConfirmed(appended.get());
         if (into.hasRemaining()) {
             if (offset + into.remaining() > length) {
-                throw new EOFException("reading " + into.remaining() + " bytes at offset " + offset + " of " + name
-                        + ", which has " + length);
+                throw new EOFException("cannot read " + into.remaining() + " bytes at offset " + offset + " of " + name
+                        + ", whose length is " + length);
             }
             files.readApplied(this, offset, into);
         }
@@ -165,19 +165,20 @@ public final class LeaderFile {
             while (confirmed < count && failure == null) {
                 var left = deadline - System.nanoTime();
                 if (left <= 0) {
-                    throw new IOException("the bytes of " + name + " did not arrive within "
+                    throw new IOException("the writes to " + name + " were not committed within "
                             + TimeUnit.NANOSECONDS.toSeconds(READ_WAIT_NANOS_MAX) + " s");
                 }
                 try {
                     TimeUnit.NANOSECONDS.timedWait(confirmation, left);
                 } catch (InterruptedException e) {
                     Thread.currentThread().interrupt();
-                    throw new InterruptedIOException("interrupted while waiting for the bytes of " + name);
+                    throw new InterruptedIOException(
+                            "interrupted while waiting for the commit of the writes to " + name);
                 }
             }
             if (failure != null) {
                 throw new FencedException(
-                        "the bytes of " + name + " were not confirmed: " + failure.getMessage(), failure);
+                        "the writes to " + name + " were not confirmed: " + failure.getMessage(), failure);
             }
         }
     }

@@ -191,7 +191,7 @@ public final class LeaderFiles {
         try {
             log.append(operation, callback);
         } catch (BacklogFullException e) {
-            log.fence("an operation on file " + operation.file() + " found no room: " + e.getMessage());
+            log.fence("the log had no capacity for an operation on file " + operation.file() + ": " + e.getMessage());
             throw new FencedException(String.valueOf(e.getMessage()), e);
         }
     }
@@ -208,7 +208,7 @@ public final class LeaderFiles {
         try {
             store.read(file.id(), offset, into);
         } catch (DamageException e) {
-            log.fence(e.getMessage() + "; another replica has to lead");
+            log.fence(e.getMessage() + "; another replica must become the leader");
             throw new IOException(e);
         } catch (IllegalArgumentException | IllegalStateException e) {
             requireLeadership();
@@ -220,7 +220,7 @@ public final class LeaderFiles {
     /** After the end of a leadership other entries change the files. */
     private void requireLeadership() throws FencedException {
         if (log.isFenced()) {
-            throw new FencedException("the leadership in term " + log.term() + " is over", null);
+            throw new FencedException("this node is no longer the leader in term " + log.term(), null);
         }
     }
 }

@@ -94,7 +94,7 @@ public final class LeaderRole implements AutoCloseable {
     public CompletableFuture<Void> handOver(UUID successor, Duration limit) {
         if (successor.equals(self)) {
             return CompletableFuture.failedFuture(new IllegalArgumentException(
-                    "shard " + shard + " cannot be handed over to the node that leads it"));
+                    "cannot transfer leadership of shard " + shard + " to the node that is already the leader"));
         }
         return onEvents(leadership -> {
             stopServing(leadership);
@@ -102,7 +102,7 @@ public final class LeaderRole implements AutoCloseable {
                 ballot.transfer(successor, limit).get(limit.toMillis() * 2, TimeUnit.MILLISECONDS);
             } catch (ExecutionException | TimeoutException e) {
                 LOG.warn(
-                        "Shard {}: handing term {} over to {} failed, stepping down: {}",
+                        "Shard {}: failed to transfer leadership of term {} to {}, stepping down: {}",
                         shard,
                         leadership.term(),
                         successor,
@@ -164,14 +164,15 @@ public final class LeaderRole implements AutoCloseable {
             }
             if (closed || term <= lastReadyTerm || term <= lastLostTerm) {
                 LOG.info(
-                        "Shard {}: not becoming leader in term {}, it is over or this node led in it before",
+                        "Shard {}: not becoming leader in term {}, because the term is over or this"
+                                + " node was already the leader in it",
                         shard,
                         term);
                 return;
             }
             lastReadyTerm = term;
             if (current != null) {
-                current.log().fence("this node leads in term " + term);
+                current.log().fence("this node became the leader in term " + term);
             }
             current = new Leadership(term, writers, this::onFenced);
             current.log().start();
@@ -187,7 +188,7 @@ public final class LeaderRole implements AutoCloseable {
             lost = current;
         }
         if (lost != null && lost.term() <= term) {
-            lost.log().fence("this node does not lead any more in term " + term);
+            lost.log().fence("this node is no longer the leader in term " + term);
         }
     }
 
@@ -225,7 +226,7 @@ public final class LeaderRole implements AutoCloseable {
         events.shutdown();
         try {
             if (!events.awaitTermination(CLOSE_WAIT_MAX.toSeconds(), TimeUnit.SECONDS)) {
-                LOG.warn("Shard {}: ceasing to lead takes longer than {}", shard, CLOSE_WAIT_MAX);
+                LOG.warn("Shard {}: ending the leadership did not finish within {}", shard, CLOSE_WAIT_MAX);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -243,7 +244,7 @@ public final class LeaderRole implements AutoCloseable {
             setServing(leadership, true);
         } catch (Exception e) {
             if (leadership.log().isFenced()) {
-                LOG.info("Shard {}: term {} was over before this node served: {}", shard, term, reason(e));
+                LOG.info("Shard {}: term {} ended before this node started serving: {}", shard, term, reason(e));
             } else if (e instanceof HeapTooSmallException) {
                 leadership.log().fence("the heap is too small"); // the handler has logged the details once
             } else {
@@ -265,8 +266,12 @@ public final class LeaderRole implements AutoCloseable {
             try {
                 handler.loseLeadership(leadership);
             } catch (Exception e) {
-                LOG.warn("Shard {}: serving in term {} did not end cleanly: {}", shard, leadership.term(), reason(e));
-                LOG.debug("Shard {}: what ending it failed with", shard, e);
+                LOG.warn(
+                        "Shard {}: failed to stop the broker cleanly in term {}: {}",
+                        shard,
+                        leadership.term(),
+                        reason(e));
+                LOG.debug("Shard {}: stack trace of the failure to stop the broker", shard, e);
             }
         }
         passOn(leadership.term());
@@ -281,13 +286,13 @@ public final class LeaderRole implements AutoCloseable {
         } catch (InterruptedException e) {
             throw e;
         } catch (Exception e) {
-            LOG.warn("Shard {}: serving in term {} did not end cleanly: {}", shard, leadership.term(), reason(e));
-            LOG.debug("Shard {}: what handing over failed with", shard, e);
+            LOG.warn("Shard {}: failed to stop the broker cleanly in term {}: {}", shard, leadership.term(), reason(e));
+            LOG.debug("Shard {}: stack trace of the failure to stop the broker for a leadership transfer", shard, e);
         } finally {
-            leadership.log().fence("this node steps down in term " + leadership.term());
+            leadership.log().fence("this node is stepping down in term " + leadership.term());
         }
         if (!leadership.log().awaitStopped(DRAIN_WAIT_MAX.toNanos())) {
-            LOG.warn("Shard {}: a submission of term {} is still under way", shard, leadership.term());
+            LOG.warn("Shard {}: a log entry of term {} is still being submitted", shard, leadership.term());
         }
     }
 
@@ -302,7 +307,7 @@ public final class LeaderRole implements AutoCloseable {
                     .ifPresent(successor -> await(
                             ballot.transfer(successor, PASS_ON_WAIT_MAX),
                             PASS_ON_WAIT_MAX.multipliedBy(2),
-                            "passing term " + term + " on to " + successor));
+                            "transferring leadership of term " + term + " to " + successor));
         }
         if (!retired) {
             stepDown(term);
@@ -319,7 +324,7 @@ public final class LeaderRole implements AutoCloseable {
         try {
             step.get(limit.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
-            LOG.warn("Shard {}: {} failed, the next way is tried: {}", shard, what, reason(e));
+            LOG.warn("Shard {}: {} failed, trying the next option: {}", shard, what, reason(e));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -335,7 +340,7 @@ public final class LeaderRole implements AutoCloseable {
         var accepted = enqueue(() -> {
             var leadership = leadership();
             if (leadership.isEmpty()) {
-                done.completeExceptionally(new IllegalStateException("this node does not lead shard " + shard));
+                done.completeExceptionally(new IllegalStateException("this node is not the leader of shard " + shard));
                 return;
             }
             try {
@@ -362,12 +367,12 @@ public final class LeaderRole implements AutoCloseable {
                 try {
                     event.run();
                 } catch (RuntimeException | Error e) {
-                    LOG.error("Shard {}: a change of leadership failed", shard, e);
+                    LOG.error("Shard {}: a leadership change failed", shard, e);
                 }
             });
             return true;
         } catch (RejectedExecutionException e) {
-            LOG.debug("Shard {}: closed, event dropped", shard, e);
+            LOG.debug("Shard {}: dropping a leadership event because the shard is closed", shard, e);
             return false;
         }
     }

@@ -201,15 +201,16 @@ public final class LogWriter {
         var nanosLeft = Math.min(waitNanosMax, limits.roomWaitNanosMax());
         while (fenced == null && pending.waitingBytes() + bytes > limits.waitingBytesMax()) {
             if (nanosLeft <= 0) {
-                throw new BacklogFullException(
-                        pending.waitingBytes() + " bytes wait for the log of term " + term + ", no room for " + bytes
-                                + " more within " + TimeUnit.NANOSECONDS.toMillis(waitNanosMax) + " ms");
+                throw new BacklogFullException(pending.waitingBytes() + " bytes are waiting for the Raft log in term "
+                        + term + "; no capacity for " + bytes + " more became available within "
+                        + TimeUnit.NANOSECONDS.toMillis(waitNanosMax) + " ms");
             }
             try {
                 nanosLeft = room.awaitNanos(nanosLeft);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                throw new BacklogFullException("interrupted while waiting for room in the log of term " + term);
+                throw new BacklogFullException(
+                        "interrupted while waiting for capacity in the Raft log in term " + term);
             }
         }
         if (fenced != null) {
@@ -242,7 +243,8 @@ public final class LogWriter {
             }
             return fenced == null ? takeFirst() : null;
         } catch (InterruptedException e) {
-            throw new IllegalStateException("interrupted, though only fencing ends this thread", e);
+            throw new IllegalStateException(
+                    "the log writer thread was interrupted, although only fencing may stop it", e);
         } finally {
             lock.unlock();
         }
@@ -282,7 +284,7 @@ public final class LogWriter {
         }
         if (outcome != Outcome.APPLIED) {
             fence("entry " + entry.sequence() + " of term " + term
-                    + " was committed but does not count: an earlier one is missing or the term is over");
+                    + " was committed but dropped, because an earlier entry is missing or the term is over");
             return;
         }
         lock.lock();
@@ -325,7 +327,7 @@ public final class LogWriter {
                         callback.failed(failure);
                     }
                 } catch (RuntimeException | Error e) {
-                    LOG.error("A callback of the log of term {} failed", term, e);
+                    LOG.error("A log callback failed in term {}", term, e);
                 }
             }
         });

@@ -41,7 +41,8 @@ public final class ReadAhead {
         held.limit(0);
         var length = file.length();
         if (offset >= length) {
-            throw new EOFException("reading at offset " + offset + " of " + file.name() + ", which has " + length);
+            throw new EOFException(
+                    "cannot read at offset " + offset + " of " + file.name() + ", whose length is " + length);
         }
         var bytes = held.duplicate().limit((int) Math.min(BYTES, length - start));
         file.read(start, bytes);

@@ -60,7 +60,7 @@ public final class RehearsalLeadership implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        leadership.log().fence("the rehearsal is over");
+        leadership.log().fence("the warm-up has finished");
         try {
             leadership.log().awaitStopped(TimeUnit.SECONDS.toNanos(5));
         } catch (InterruptedException e) {

@@ -28,7 +28,10 @@ public final class UnsoundLeader {
             return;
         }
         resignedTerm = leadership.get().term();
-        LOG.error("Shard {}: the files of this node are damaged: another node has to lead", shard);
-        Unattended.logFailure(leaderRole.resign(), "giving up the leadership");
+        LOG.error(
+                "Shard {}: the files of this node are damaged; stepping down so that another node becomes the"
+                        + " leader",
+                shard);
+        Unattended.logFailure(leaderRole.resign(), "stepping down as leader");
     }
 }

@@ -80,7 +80,7 @@ final class AcceptedLink extends ByteToMessageDecoder {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable failure) {
-        LOG.debug("The link from {} ends", context.channel().remoteAddress(), failure);
+        LOG.debug("Closing the replication link from {}", context.channel().remoteAddress(), failure);
         context.close();
     }
 }

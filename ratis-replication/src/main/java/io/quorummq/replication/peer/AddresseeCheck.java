@@ -48,7 +48,7 @@ final class AddresseeCheck implements ServerInterceptor {
                     return;
                 }
                 turnedAway = true;
-                LOG.debug("A message of Raft to member {} came to member {}", addressee.get(), self);
+                LOG.debug("Rejected a Raft message for member {} that arrived at member {}", addressee.get(), self);
                 call.close(
                         Status.UNAVAILABLE.withDescription("this is member " + self + ", not " + addressee.get()),
                         new Metadata());

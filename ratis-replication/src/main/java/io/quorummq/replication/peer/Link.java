@@ -50,7 +50,7 @@ public final class Link implements AutoCloseable {
         socket.connect(new InetSocketAddress(address.host(), address.port()), CONNECT_MILLIS_MAX);
         new DataOutputStream(socket.getOutputStream()).writeLong(Links.GREETING);
         if (new DataInputStream(socket.getInputStream()).readLong() != Links.GREETING) {
-            throw new IOException(address + " knows no links");
+            throw new IOException(address + " does not support replication links");
         }
         var spoken = tls == null ? socket : secured(tls);
         socket.setSoTimeout(Math.toIntExact(silenceMax.toMillis()));
@@ -95,7 +95,8 @@ public final class Link implements AutoCloseable {
 
     static byte[] room(int frameBytes) throws IOException {
         if (frameBytes < 0 || frameBytes > Links.FRAME_BYTES_MAX) {
-            throw new IOException("a frame of " + frameBytes + " bytes; allowed: " + Links.FRAME_BYTES_MAX);
+            throw new IOException(
+                    "invalid frame size of " + frameBytes + " bytes; the maximum is " + Links.FRAME_BYTES_MAX);
         }
         return new byte[frameBytes];
     }
@@ -110,7 +111,7 @@ public final class Link implements AutoCloseable {
         try {
             socket.close();
         } catch (IOException e) {
-            LOG.debug("The link to {} did not close", address, e);
+            LOG.debug("Failed to close the replication link to {}", address, e);
         }
     }
 }

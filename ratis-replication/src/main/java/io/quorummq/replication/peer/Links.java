@@ -28,7 +28,7 @@ public final class Links {
     private final @Nullable SslContext forServer;
     private final @Nullable SslContext forClient;
     private volatile Service service = frame -> {
-        throw new IOException("this node serves no links yet");
+        throw new IOException("this node does not serve replication links yet");
     };
 
     /** Is handed the frames of a link in their order, and answers them in any. A failure ends the link. */

@@ -11,7 +11,7 @@ public record NodeAddress(String host, int port) {
             throw new IllegalArgumentException("the host of a node is empty");
         }
         if (port < 1 || port > 65535) {
-            throw new IllegalArgumentException("port " + port + " of node " + host + "; allowed: 1 to 65535");
+            throw new IllegalArgumentException("invalid port " + port + " for node " + host + "; allowed: 1 to 65535");
         }
     }
 
@@ -31,7 +31,7 @@ public record NodeAddress(String host, int port) {
             return Integer.parseInt(text);
         } catch (NumberFormatException e) {
             throw new IllegalArgumentException(
-                    "port '" + text + "' of node address '" + address + "'; allowed: 1 to 65535", e);
+                    "invalid port '" + text + "' in node address '" + address + "'; allowed: 1 to 65535", e);
         }
     }
 

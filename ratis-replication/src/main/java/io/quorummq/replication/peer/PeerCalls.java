@@ -79,7 +79,7 @@ public final class PeerCalls implements Peers, AutoCloseable {
     public CompletableFuture<byte[]> call(NodeAddress node, String service, byte[] request, Duration limit) {
         if (request.length > PeerProtocol.MESSAGE_BYTES_MAX) {
             throw new IllegalArgumentException("a request of " + request.length + " bytes to service " + service
-                    + "; allowed: " + PeerProtocol.MESSAGE_BYTES_MAX);
+                    + " is too large; the maximum is " + PeerProtocol.MESSAGE_BYTES_MAX);
         }
         ManagedChannel channel;
         try {
@@ -104,7 +104,7 @@ public final class PeerCalls implements Peers, AutoCloseable {
         call.halfClose();
         Unattended.whenDone(outgoing.answer, (reply, failure) -> {
             if (outgoing.answer.isCancelled()) {
-                call.cancel("the caller has gone", null);
+                call.cancel("canceled by the caller", null);
             }
         });
         return outgoing.answer;
@@ -154,7 +154,7 @@ public final class PeerCalls implements Peers, AutoCloseable {
             return;
         }
         if (!reason.get().equals(refusedConnections.put(node, reason.get()))) {
-            LOG.warn("No connection to node {}: {}", node, reason.get());
+            LOG.warn("Cannot connect to node {}: {}", node, reason.get());
         }
     }
 
@@ -170,7 +170,7 @@ public final class PeerCalls implements Peers, AutoCloseable {
         for (var channel : last.values()) {
             try {
                 if (!channel.awaitTermination(CLOSE_SECONDS_MAX, TimeUnit.SECONDS)) {
-                    LOG.warn("A connection to another node takes longer than {} s to close", CLOSE_SECONDS_MAX);
+                    LOG.warn("A connection to another node did not close within {} s", CLOSE_SECONDS_MAX);
                 }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
@@ -247,14 +247,14 @@ public final class PeerCalls implements Peers, AutoCloseable {
                     drop(node, channel);
                     noteNotReached(node, status);
                 }
-                var hint = tls == null && !Unreached.nobodyListens(status) ? "; that node may want TLS" : "";
+                var hint = tls == null && !Unreached.nobodyListens(status) ? "; that node may require TLS" : "";
                 return new NotSentException(
                         what + " was not reached: " + Unreached.reason(status) + hint, status.asException());
             }
             return switch (status.getCode()) {
-                case UNIMPLEMENTED -> new PeerRefusal(node + " does not take calls of other nodes");
+                case UNIMPLEMENTED -> new PeerRefusal(node + " does not accept calls from other nodes");
                 case DEADLINE_EXCEEDED -> {
-                    var late = new TimeoutException(what + " did not answer in time");
+                    var late = new TimeoutException(what + " did not respond in time");
                     late.initCause(status.asException());
                     yield late;
                 }

@@ -41,11 +41,11 @@ public final class PeerServices {
     /** From now on the service can be called. */
     public PeerServices add(PeerService service) {
         if (!service.name().matches("[0-9a-z-]{1,64}")) {
-            throw new IllegalArgumentException(
-                    "service '" + service.name() + "'; allowed: 1 to 64 lower-case letters, digits and '-'");
+            throw new IllegalArgumentException("invalid service name '" + service.name()
+                    + "'; allowed: 1 to 64 lower-case letters, digits and '-'");
         }
         if (services.putIfAbsent(service.name(), service) != null) {
-            throw new IllegalStateException("service " + service.name() + " is there already");
+            throw new IllegalStateException("service " + service.name() + " is already registered");
         }
         return this;
     }
@@ -114,7 +114,7 @@ public final class PeerServices {
             }
             if (calls.incrementAndGet() > CALLS_MAX) {
                 calls.decrementAndGet();
-                refuse("this node has " + CALLS_MAX + " calls of other nodes under way");
+                refuse("this node already has " + CALLS_MAX + " calls from other nodes in progress");
                 return;
             }
             try {
@@ -154,8 +154,8 @@ public final class PeerServices {
                 if (failure != null || reply == null) {
                     fail(failure);
                 } else if (reply.length > PeerProtocol.MESSAGE_BYTES_MAX) {
-                    fail(new IllegalStateException("service " + name + " answered " + reply.length + " bytes; allowed: "
-                            + PeerProtocol.MESSAGE_BYTES_MAX));
+                    fail(new IllegalStateException("the response of service " + name + " has " + reply.length
+                            + " bytes; the maximum is " + PeerProtocol.MESSAGE_BYTES_MAX));
                 } else {
                     call.sendHeaders(new Metadata());
                     call.sendMessage(reply);
@@ -163,7 +163,7 @@ public final class PeerServices {
                 }
             } catch (RuntimeException e) {
                 // the connection may break at any of these steps; the caller hears of it from gRPC
-                LOG.debug("An answer of service {} did not get out", name, e);
+                LOG.debug("Failed to send a response of service {}", name, e);
             }
         }
 
@@ -173,7 +173,7 @@ public final class PeerServices {
                 refuse(String.valueOf(refusal.getMessage()));
                 return;
             }
-            LOG.warn("A call of service {} by another node failed", name, cause);
+            LOG.warn("A call to service {} from another node failed", name, cause);
             call.close(Status.INTERNAL.withDescription(PeerProtocol.shortened(String.valueOf(cause))), new Metadata());
         }
 

@@ -40,7 +40,7 @@ final class RefusalsTold extends X509ExtendedTrustManager {
             // a node that is not let in tries again several times a second
             if (!line.equals(lastTold)) {
                 lastTold = line;
-                LOG.warn("A connection between nodes was refused for its {}", line);
+                LOG.warn("Rejected a connection between nodes because of its {}", line);
             }
             throw e;
         }

@@ -48,10 +48,13 @@ final class RenewedTls {
             }
             identity = files.read();
             read = times;
-            LOG.info("The TLS files in {} are renewed, valid until {}", files.directory(), identity.validUntil());
+            LOG.info("Reloaded the TLS files in {}; they are valid until {}", files.directory(), identity.validUntil());
         } catch (IOException e) {
             // they are replaced one after the other
-            LOG.warn("The TLS files in {} have changed and do not work yet: {}", files.directory(), e.getMessage());
+            LOG.warn(
+                    "The TLS files in {} have changed but cannot be loaded yet; keeping the previous ones: {}",
+                    files.directory(),
+                    e.getMessage());
         }
     }
 

@@ -59,7 +59,7 @@ public record TlsFiles(Path directory) {
         }
         for (var name : List.of(AUTHORITY, KEY)) {
             if (!Files.isReadable(directory.resolve(name))) {
-                throw new IOException(directory.resolve(CERTIFICATE) + " is there, so the nodes speak TLS, but "
+                throw new IOException(directory.resolve(CERTIFICATE) + " exists, which enables TLS between nodes, but "
                         + directory.resolve(name) + " is missing or not readable");
             }
         }
@@ -110,7 +110,7 @@ public record TlsFiles(Path directory) {
             return (X509ExtendedKeyManager) managers.getKeyManagers()[0];
         } catch (GeneralSecurityException e) {
             throw new IOException(
-                    directory.resolve(KEY) + " and " + directory.resolve(CERTIFICATE) + " do not work: "
+                    directory.resolve(KEY) + " and " + directory.resolve(CERTIFICATE) + " cannot be used: "
                             + e.getMessage(),
                     e);
         }
@@ -128,7 +128,7 @@ public record TlsFiles(Path directory) {
         signer.initVerify(certificate.getPublicKey());
         signer.update(certificate.getSignature());
         if (!signer.verify(signed)) {
-            throw new GeneralSecurityException("the key is not that of the certificate");
+            throw new GeneralSecurityException("the key does not match the certificate");
         }
     }
 
@@ -142,7 +142,7 @@ public record TlsFiles(Path directory) {
             managers.init(store);
             return (X509ExtendedTrustManager) managers.getTrustManagers()[0];
         } catch (GeneralSecurityException e) {
-            throw new IOException(directory.resolve(AUTHORITY) + " does not work: " + e.getMessage(), e);
+            throw new IOException(directory.resolve(AUTHORITY) + " cannot be used: " + e.getMessage(), e);
         }
     }
 

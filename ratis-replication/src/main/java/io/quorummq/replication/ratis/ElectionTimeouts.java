@@ -96,8 +96,8 @@ public final class ElectionTimeouts implements DivisionProperties {
             }
         } catch (ReflectiveOperationException | RuntimeException e) {
             throw new IllegalStateException(
-                    "this version of Ratis keeps its timeouts in another way (no divisionProperties in "
-                            + division.getClass() + "); they cannot follow what the machine is able to",
+                    "cannot install adaptive election timeouts: this version of Ratis stores its"
+                            + " timeouts differently (no divisionProperties in " + division.getClass() + ")",
                     e);
         }
         return timeouts;
@@ -154,8 +154,8 @@ public final class ElectionTimeouts implements DivisionProperties {
         if (minMillis >= 2 * toldMillis || (minMillis == usual && toldMillis > usual)) {
             toldMillis = minMillis;
             LOG.info(
-                    "Shard {}: a silent leader is waited for {} to {} ms; lately {} elections, and silences of up to"
-                            + " {} ms",
+                    "Shard {}: the election timeout is now {} to {} ms, after {} recent elections and"
+                            + " silences of up to {} ms",
                     shard,
                     minRpcTimeoutMs(),
                     maxRpcTimeoutMs(),

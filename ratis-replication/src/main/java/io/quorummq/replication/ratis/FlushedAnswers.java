@@ -29,7 +29,7 @@ final class FlushedAnswers {
         }
         if (!division.getInfo().isAlive() || log.getNextIndex() <= reply.getMatchIndex()) {
             return CompletableFuture.failedFuture(
-                    new IOException("entry " + reply.getMatchIndex() + " is not in the log any more"));
+                    new IOException("entry " + reply.getMatchIndex() + " is no longer in the log"));
         }
         return CompletableFuture.supplyAsync(() -> reply, SOON).thenCompose(again -> whenFlushed(division, again));
     }

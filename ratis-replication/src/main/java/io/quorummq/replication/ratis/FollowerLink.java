@@ -126,7 +126,7 @@ final class FollowerLink {
                 hear(AppendEntriesReplyProto.parseFrom(from.receive()));
             }
         } catch (IOException | RuntimeException e) {
-            LOG.debug("The link to {} has ended", follower.getName(), e);
+            LOG.debug("The replication link to {} has closed", follower.getName(), e);
         } finally {
             isConnected = false;
             link = null;
@@ -142,7 +142,7 @@ final class FollowerLink {
             appender.onFollowerTerm(reply.getTerm());
         }
         if (reply.getResult() != AppendResult.SUCCESS) {
-            throw new IOException("it has answered " + reply.getResult());
+            throw new IOException("the follower responded with " + reply.getResult());
         }
         follower.updateLastRpcResponseTime();
         follower.updateCommitIndex(reply.getFollowerCommit());

@@ -148,7 +148,7 @@ final class LinkSender {
     private LogEntryProto entry(long index) throws IOException {
         var entry = appender.getRaftLog().get(index);
         if (entry == null) {
-            throw new IOException("entry " + index + " is not in the log any more");
+            throw new IOException("entry " + index + " is no longer in the log");
         }
         return entry;
     }
@@ -156,7 +156,7 @@ final class LinkSender {
     private void send(List<LogEntryProto> entries) throws IOException {
         var previous = appender.getPrevious(next);
         if (previous == null) {
-            throw new IOException("the entry before " + next + " is not in the log any more");
+            throw new IOException("the entry before " + next + " is no longer in the log");
         }
         var isHeartbeat = entries.isEmpty();
         // as Ratis: a heartbeat tells of no commit while entries before it may not be on the follower's disk
@@ -165,7 +165,7 @@ final class LinkSender {
                         follower, entries, isHeartbeat && lag.unanswered() > 0 ? null : previous, appender.getCallId());
         // after reading the log: that of a deposed leader may hold its successor's entries
         if (!appender.isRunning()) {
-            throw new IOException("this node leads no more");
+            throw new IOException("this node is no longer the leader");
         }
         if (!isHeartbeat) {
             next = previous.getIndex() + 1 + entries.size();
@@ -199,7 +199,7 @@ final class LinkSender {
     }
 
     private void fail(Exception reason) {
-        LOG.debug("The link to {} ends", follower.getName(), reason);
+        LOG.debug("Closing the replication link to {}", follower.getName(), reason);
         link.close();
     }
 

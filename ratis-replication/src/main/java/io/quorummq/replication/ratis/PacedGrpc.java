@@ -74,7 +74,7 @@ public final class PacedGrpc implements RpcType {
             var request = AppendEntriesRequestProto.parseFrom(in);
             // else this node would answer for a lost member that had its address
             if (!request.getServerRequest().getReplyId().equals(server.getId().toByteString())) {
-                throw new IOException("entries for another member than " + server.getId());
+                throw new IOException("received entries that are not addressed to member " + server.getId());
             }
             return request;
         }

@@ -31,8 +31,9 @@ public final class ProcessPauses {
             ((JvmPauseMonitor) field.get(server)).stop();
         } catch (ReflectiveOperationException | RuntimeException e) {
             throw new IllegalStateException(
-                    "this version of Ratis watches for pauses in another way (no pauseMonitor in " + server.getClass()
-                            + "); a pause would cost a leader its place",
+                    "cannot replace the pause monitor: this version of Ratis detects pauses"
+                            + " differently (no pauseMonitor in " + server.getClass()
+                            + "), so a pause would make the leader step down",
                     e);
         }
         monitor.start();

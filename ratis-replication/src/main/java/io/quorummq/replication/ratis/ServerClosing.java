@@ -47,7 +47,7 @@ public final class ServerClosing {
         try {
             closed.get(limit.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
-            var stack = new IllegalStateException("where the closing thread is");
+            var stack = new IllegalStateException("stack trace of the closing thread");
             stack.setStackTrace(closer.getStackTrace());
             throw new CloseTimeoutException("the Raft server did not close within " + limit, stack);
         } catch (ExecutionException e) {
@@ -73,8 +73,8 @@ public final class ServerClosing {
             return Optional.of((AwaitToRun) field.get(log));
         } catch (ReflectiveOperationException | RuntimeException e) {
             throw new IllegalStateException(
-                    "this version of Ratis closes its log in another way (no " + EVICTION + " in " + log.getClass()
-                            + "): check it for the deadlock of 3.3.0",
+                    "this version of Ratis closes its log differently (no " + EVICTION + " in " + log.getClass()
+                            + "); check whether it still has the deadlock of 3.3.0",
                     e);
         }
     }

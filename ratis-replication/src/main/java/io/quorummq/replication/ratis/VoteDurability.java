@@ -54,7 +54,7 @@ public final class VoteDurability {
             ref.set(durable);
         } catch (ReflectiveOperationException | ClassCastException e) {
             throw new IllegalStateException(
-                    "this version of Ratis keeps its vote in another way; it cannot be made durable", e);
+                    "cannot make the Raft vote durable: this version of Ratis stores it differently", e);
         }
         if (storage.getMetadataFile() != durable) {
             throw new IllegalStateException("Ratis does not use the durable vote file");

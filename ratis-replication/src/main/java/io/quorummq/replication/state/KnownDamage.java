@@ -33,7 +33,7 @@ public final class KnownDamage {
             fresh = places.size() < PLACES_MAX && places.add(new Place(damage.file(), damage.offset()));
         }
         if (fresh) {
-            LOG.error("{}; this node does not lead until it is repaired", damage.getMessage());
+            LOG.error("{}; this node will not act as leader until it is repaired", damage.getMessage());
         }
     }
 

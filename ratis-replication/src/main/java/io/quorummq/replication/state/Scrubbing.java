@@ -46,8 +46,8 @@ public final class Scrubbing implements AutoCloseable {
     public record Pace(long bytesPerSecond, Duration rest) {
         public Pace {
             if (bytesPerSecond < 0 || rest.isNegative()) {
-                throw new IllegalArgumentException("scrubbing " + bytesPerSecond + " bytes a second, resting " + rest
-                        + ": neither may be negative");
+                throw new IllegalArgumentException("invalid scrub rate of " + bytesPerSecond
+                        + " bytes per second or pause of " + rest + ": neither may be negative");
             }
         }
     }
@@ -103,7 +103,7 @@ public final class Scrubbing implements AutoCloseable {
         try {
             return CompletableFuture.supplyAsync(this::readAll, thread);
         } catch (RejectedExecutionException e) {
-            return CompletableFuture.failedFuture(new IllegalStateException("scrubbing has ended", e));
+            return CompletableFuture.failedFuture(new IllegalStateException("the scrubber has been stopped", e));
         }
     }
 
@@ -118,7 +118,7 @@ public final class Scrubbing implements AutoCloseable {
         thread.shutdownNow();
         try {
             if (!thread.awaitTermination(CLOSE_SECONDS_MAX, TimeUnit.SECONDS)) {
-                LOG.warn("Scrubbing takes longer than {} s to end", CLOSE_SECONDS_MAX);
+                LOG.warn("The scrubber did not stop within {} s", CLOSE_SECONDS_MAX);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -129,7 +129,7 @@ public final class Scrubbing implements AutoCloseable {
         var round = new RoundUnderWay(files.get());
         while (true) {
             if (closed) {
-                throw new IllegalStateException("scrubbing has ended");
+                throw new IllegalStateException("the scrubber has been stopped");
             }
             var finished = read(round, SLICE_BYTES);
             if (finished.isPresent()) {
@@ -161,10 +161,10 @@ public final class Scrubbing implements AutoCloseable {
                 restedFromNanos = nanoTicker.getAsLong();
             }
         } catch (IllegalStateException e) {
-            LOG.debug("The files are closed, scrubbing waits", e);
+            LOG.debug("Scrubbing is suspended because the files are closed", e);
             slow = null;
         } catch (RuntimeException | Error e) {
-            LOG.warn("Scrubbing failed, a new round begins", e);
+            LOG.warn("Scrubbing failed; starting a new round", e);
             slow = null;
         }
     }
@@ -173,7 +173,7 @@ public final class Scrubbing implements AutoCloseable {
         var report = round.scrub.run(bytesMax);
         round.bytes += report.bytesRead();
         for (var damage : report.damage()) {
-            LOG.error("Scrubbing found: {}", damage.getMessage());
+            LOG.error("Scrubbing found an error: {}", damage.getMessage());
             round.damage.add(damage);
             found.accept(damage);
         }

@@ -87,7 +87,7 @@ public final class StoreState implements ReplicatedState, Replica {
         close();
         var store = Store.open(disk, settings);
         for (var passedOver : store.damagedManifests()) {
-            LOG.warn("A damaged checkpoint is passed over for an older one: {}", passedOver.getMessage());
+            LOG.warn("Skipping a damaged checkpoint and using an older one: {}", passedOver.getMessage());
         }
         store.onDamage(damage::report);
         store.recover(lastLogIndex);
@@ -104,7 +104,7 @@ public final class StoreState implements ReplicatedState, Replica {
     public Outcome apply(long index, long term, ByteBuffer entry) {
         var result = store().apply(new LogPosition(term, index), Entry.decode(entry));
         if (result instanceof ApplyResult.Dropped dropped) {
-            LOG.warn("Entry {} of the log does not count: {}, {}", index, dropped.reason(), dropped.detail());
+            LOG.warn("Dropped entry {} of the Raft log: {}, {}", index, dropped.reason(), dropped.detail());
             return Outcome.DROPPED;
         }
         return Outcome.APPLIED;
@@ -122,8 +122,8 @@ public final class StoreState implements ReplicatedState, Replica {
         var hash = now.verifications.reached(position.index());
         now.store.skip(position);
         if (now.store.redoing()) {
-            hash.completeExceptionally(new VerificationException("this replica was redoing its log at entry "
-                    + position.index() + ", its files were not yet what the table says: verify again"));
+            hash.completeExceptionally(new VerificationException("this replica was still replaying its log at entry "
+                    + position.index() + ", so its files did not match the file table yet; verify again"));
             return;
         }
         var frozen = now.store.tableHash();
@@ -184,7 +184,7 @@ public final class StoreState implements ReplicatedState, Replica {
             last.background.shutdown();
             try {
                 if (!last.background.awaitTermination(CLOSE_SECONDS_MAX, TimeUnit.SECONDS)) {
-                    LOG.warn("A checkpoint takes longer than {} s to end", CLOSE_SECONDS_MAX);
+                    LOG.warn("A running checkpoint did not stop within {} s", CLOSE_SECONDS_MAX);
                 }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();

@@ -25,12 +25,12 @@ final class Verifications {
             return known.copy();
         }
         if (index <= appliedIndex) {
-            return CompletableFuture.failedFuture(new VerificationException(
-                    "there is no hash of entry " + index + " (any more): this replica has applied " + appliedIndex));
+            return CompletableFuture.failedFuture(new VerificationException("there is no hash of entry " + index
+                    + ", or it has been discarded: this replica has already applied " + appliedIndex));
         }
         if (awaited.size() >= AWAITED_MAX && !awaited.containsKey(index)) {
             return CompletableFuture.failedFuture(
-                    new VerificationException("more than " + AWAITED_MAX + " entries are waited for"));
+                    new VerificationException("callers are already waiting for more than " + AWAITED_MAX + " entries"));
         }
         return awaited.computeIfAbsent(index, i -> new CompletableFuture<>()).copy();
     }

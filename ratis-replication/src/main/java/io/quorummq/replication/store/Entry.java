@@ -46,8 +46,8 @@ public record Entry(long term, long sequence, long clockMillis, List<FileOperati
         try {
             byte version = in.get();
             if (version != VERSION) {
-                throw new FormatException("an entry of version " + version + ", this program knows version " + VERSION
-                        + ": start a newer program");
+                throw new FormatException("an entry has version " + version + ", but this release supports version "
+                        + VERSION + "; start a newer version of QuorumMQ");
             }
             long term = in.getLong();
             long sequence = in.getLong();
@@ -61,7 +61,7 @@ public record Entry(long term, long sequence, long clockMillis, List<FileOperati
                 operations.add(operation(in));
             }
             if (in.hasRemaining()) {
-                throw new FormatException("an entry with " + in.remaining() + " bytes behind its last operation");
+                throw new FormatException("an entry with " + in.remaining() + " bytes after its last operation");
             }
             return new Entry(term, sequence, clockMillis, operations);
         } catch (BufferUnderflowException e) {
@@ -81,7 +81,8 @@ public record Entry(long term, long sequence, long clockMillis, List<FileOperati
             case TRUNCATE -> new FileOperation.Truncate(file, in.getLong());
             case RENAME -> new FileOperation.Rename(file, name(in));
             case DELETE -> new FileOperation.Delete(file);
-            default -> throw new FormatException("an unknown file operation " + kind + ": start a newer program");
+            default ->
+                throw new FormatException("unknown file operation " + kind + "; start a newer version of QuorumMQ");
         };
     }
 

@@ -111,7 +111,8 @@ public final class EntryBuilder {
     private void reserve(int bytes) {
         long needed = (long) buffer.position() + bytes;
         if (needed > Entry.BYTES_MAX) {
-            throw new IllegalArgumentException("an entry of " + needed + " bytes: allowed are " + Entry.BYTES_MAX);
+            throw new IllegalArgumentException(
+                    "an entry of " + needed + " bytes exceeds the maximum of " + Entry.BYTES_MAX);
         }
         if (needed > buffer.capacity()) {
             long doubled = Math.min(Entry.BYTES_MAX, 2L * buffer.capacity());

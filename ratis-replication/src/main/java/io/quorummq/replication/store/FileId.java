@@ -8,7 +8,7 @@ public record FileId(long value) implements Comparable<FileId> {
 
     public FileId {
         if (value < 1) {
-            throw new IllegalArgumentException("file id " + value + ": allowed are 1 and above");
+            throw new IllegalArgumentException("invalid file id " + value + ": must be at least 1");
         }
     }
 

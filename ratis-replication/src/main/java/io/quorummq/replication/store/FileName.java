@@ -11,7 +11,8 @@ public record FileName(String value) implements Comparable<FileName> {
     public FileName {
         int bytes = value.getBytes(StandardCharsets.UTF_8).length;
         if (bytes < 1 || bytes > BYTES_MAX) {
-            throw new IllegalArgumentException("file name of " + bytes + " bytes: allowed are 1 to " + BYTES_MAX);
+            throw new IllegalArgumentException(
+                    "invalid file name length of " + bytes + " bytes: must be between 1 and " + BYTES_MAX);
         }
         if (value.chars().anyMatch(c -> c < ' ' || c == 0x7f || c == '\\' || Character.isSurrogate((char) c))) {
             throw new IllegalArgumentException(

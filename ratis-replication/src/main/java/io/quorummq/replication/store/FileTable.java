@@ -75,11 +75,11 @@ public final class FileTable {
 
     void create(FileId file, FileName name) {
         if (!file.equals(nextId)) {
-            throw new InvalidOperation("create of " + name + " with id " + file + ", the next id is " + nextId);
+            throw new InvalidOperation("cannot create " + name + " with id " + file + ": the next id is " + nextId);
         }
         if (names.containsKey(name)) {
             throw new InvalidOperation(
-                    "create of " + name + ", which file " + names.get(name).id() + " has");
+                    "cannot create " + name + ": file " + names.get(name).id() + " already has that name");
         }
         data.create(file);
         changed.created(file);
@@ -168,8 +168,8 @@ public final class FileTable {
             throw new InvalidOperation("file " + file + " was never created, the next id is " + nextId);
         }
         if (from < 0 || to < from || to > StoredFile.LENGTH_MAX) {
-            throw new InvalidOperation(
-                    "bytes " + from + " to " + to + " of file " + file + ": allowed are 0 to " + StoredFile.LENGTH_MAX);
+            throw new InvalidOperation("invalid byte range " + from + " to " + to + " in file " + file
+                    + ": must be within 0 to " + StoredFile.LENGTH_MAX);
         }
         return files.get(file);
     }

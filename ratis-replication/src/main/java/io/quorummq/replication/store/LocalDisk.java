@@ -88,7 +88,7 @@ public final class LocalDisk implements Disk {
     private Path at(String path) {
         var resolved = root.resolve(path).normalize();
         if (!resolved.startsWith(root)) {
-            throw new IllegalArgumentException("path \"" + path + "\" leaves " + root);
+            throw new IllegalArgumentException("path \"" + path + "\" is outside " + root);
         }
         return resolved;
     }

@@ -10,7 +10,7 @@ public record LogPosition(long term, long index) {
 
     public LogPosition {
         if (term < 0 || index < -1) {
-            throw new IllegalArgumentException("log position (" + term + ", " + index + ")");
+            throw new IllegalArgumentException("invalid log position (" + term + ", " + index + ")");
         }
     }
 

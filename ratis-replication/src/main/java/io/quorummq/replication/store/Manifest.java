@@ -101,7 +101,7 @@ record Manifest(
     static Manifest decode(String source, ByteBuffer encoded) {
         var in = encoded.slice();
         if (in.remaining() < FIXED_BYTES + TRAILER_BYTES || in.getInt() != MAGIC) {
-            throw new DamageException(source, 0, "it is no manifest");
+            throw new DamageException(source, 0, "it is not a manifest");
         }
         int version = in.getInt();
         int body = in.limit() - TRAILER_BYTES;
@@ -109,8 +109,8 @@ record Manifest(
             throw new DamageException(source, 0, "its checksum does not match");
         }
         if (version != VERSION) {
-            throw new FormatException(source + " has version " + version + ", this program knows version " + VERSION
-                    + ": start a newer program");
+            throw new FormatException(source + " has version " + version + ", but this release supports version "
+                    + VERSION + "; start a newer version of QuorumMQ");
         }
         return state(in);
     }

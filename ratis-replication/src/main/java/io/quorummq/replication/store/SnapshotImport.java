@@ -62,7 +62,7 @@ public final class SnapshotImport {
         var started = new SnapshotImport(disk, Manifest.decode("the source's manifest", manifest));
         try {
             if (disk.exists(MARKER)) {
-                throw new IllegalStateException("an import is complete and has not taken its place yet");
+                throw new IllegalStateException("a completed import has not been moved into place yet");
             }
             for (var name : disk.list(SIDE)) {
                 if (!SIDE_DATA.equals(SIDE + "/" + name)) {
@@ -101,7 +101,7 @@ public final class SnapshotImport {
     /** Accepts a block from the source, in any order. It may hold later bytes than the manifest, or fewer: redo makes it right. */
     public void accept(Block block, ByteBuffer bytes) {
         if (bytes.remaining() > block.length()) {
-            throw new IllegalArgumentException(block + " with " + bytes.remaining() + " bytes");
+            throw new IllegalArgumentException(block + " was received with too many bytes: " + bytes.remaining());
         }
         if (missing.remove(block)) {
             side.write(block.file(), (long) block.number() * manifest.blockBytes(), bytes.duplicate());

@@ -190,8 +190,9 @@ public final class Store implements AutoCloseable {
     public void label(LogPosition position, String key, ByteBuffer value) {
         int keyBytes = key.getBytes(StandardCharsets.UTF_8).length;
         if (keyBytes > LABEL_KEY_BYTES_MAX || value.remaining() > LABEL_VALUE_BYTES_MAX) {
-            throw new IllegalArgumentException("label " + key + " with " + value.remaining()
-                    + " bytes: allowed are keys of " + LABEL_KEY_BYTES_MAX + " and values of " + LABEL_VALUE_BYTES_MAX);
+            throw new IllegalArgumentException("label " + key + " with a value of " + value.remaining()
+                    + " bytes is too large: keys may have up to " + LABEL_KEY_BYTES_MAX + " bytes and values up to "
+                    + LABEL_VALUE_BYTES_MAX);
         }
         orFail("label at " + position, position, () -> {
             var copy = ByteBuffer.allocate(value.remaining())
@@ -301,7 +302,7 @@ public final class Store implements AutoCloseable {
     private ApplyResult orFail(String what, LogPosition position, Supplier<ApplyResult> change) {
         requireHealthy();
         if (position.index() <= applied.index() || position.term() < applied.term()) {
-            throw new IllegalStateException(what + ": " + applied + " was applied before");
+            throw new IllegalStateException(what + ": " + applied + " has already been applied");
         }
         try {
             var result = change.get();
@@ -370,14 +371,14 @@ public final class Store implements AutoCloseable {
 
     private void requirePassedRedo(String what) {
         if (redoing) {
-            throw new IllegalStateException(
-                    what + " before redo has passed entry " + redoUntil + " of the log, now at " + applied);
+            throw new IllegalStateException(what + " is not possible until the replay has passed log entry " + redoUntil
+                    + "; it is now at " + applied);
         }
     }
 
     private void requireHealthy() {
         if (failure != null) {
-            throw new IllegalStateException("this replica has failed before", failure);
+            throw new IllegalStateException("this replica has already failed", failure);
         }
     }
 }

@@ -8,10 +8,11 @@ public record StoreSettings(int blockBytes, int openFilesMax) {
 
     public StoreSettings {
         if (blockBytes < 16 || blockBytes > 1 << 20) {
-            throw new IllegalArgumentException("block size " + blockBytes + ": allowed are 16 to " + (1 << 20));
+            throw new IllegalArgumentException(
+                    "invalid block size " + blockBytes + ": must be between 16 and " + (1 << 20));
         }
         if (openFilesMax < 2) {
-            throw new IllegalArgumentException("open files " + openFilesMax + ": allowed are 2 and above");
+            throw new IllegalArgumentException("invalid limit of " + openFilesMax + " open files: must be at least 2");
         }
     }
 }

@@ -197,8 +197,8 @@ final class StoredFile {
     /** Fills the buffer from the offset; all blocks that it touches are checked. The whole range must be in the file. */
     void read(long offset, ByteBuffer into) {
         if (offset < 0 || offset + into.remaining() > length) {
-            throw new IllegalArgumentException("reading " + into.remaining() + " bytes at offset " + offset + " of "
-                    + description() + ", which has " + length);
+            throw new IllegalArgumentException("cannot read " + into.remaining() + " bytes at offset " + offset + " of "
+                    + description() + ", whose length is " + length);
         }
         @Nullable ByteBuffer scratch = null;
         long at = offset;
@@ -219,7 +219,7 @@ final class StoredFile {
     private void requirePresent(int present, int needed, long offset) {
         if (present < needed) {
             throw new IllegalStateException(
-                    description() + " was cut or deleted while it was read at offset " + offset);
+                    description() + " was truncated or deleted while it was being read at offset " + offset);
         }
     }
 

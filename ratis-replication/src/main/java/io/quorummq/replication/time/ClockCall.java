@@ -50,7 +50,8 @@ final class ClockCall {
     /** Longer ones come from nodes that say more. */
     private static ByteBuffer checked(byte[] bytes, int bytesMin) {
         if (bytes.length < bytesMin) {
-            throw new IllegalArgumentException(bytes.length + " bytes about a clock; expected: at least " + bytesMin);
+            throw new IllegalArgumentException(
+                    "a clock message has only " + bytes.length + " bytes; expected at least " + bytesMin);
         }
         return ByteBuffer.wrap(bytes);
     }

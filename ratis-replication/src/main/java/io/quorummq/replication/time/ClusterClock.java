@@ -41,7 +41,8 @@ public final class ClusterClock implements InstantSource {
     record Walls(long lowNanos, long highNanos) {
         Walls {
             if (lowNanos > highNanos) {
-                throw new IllegalArgumentException(lowNanos + " is behind " + highNanos);
+                throw new IllegalArgumentException(
+                        "the lower bound " + lowNanos + " exceeds the upper bound " + highNanos);
             }
         }
     }

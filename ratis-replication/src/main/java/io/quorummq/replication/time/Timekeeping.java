@@ -102,7 +102,7 @@ public final class Timekeeping {
             asking = answers;
         }
         answers.thenAccept(clocks -> conclude(now, all.size(), clocks)).exceptionally(failure -> {
-            LOG.error("Shard {}: the clocks of the members could not be compared", shard, failure);
+            LOG.error("Shard {}: failed to compare the clocks of the members", shard, failure);
             return null;
         });
     }
@@ -129,7 +129,7 @@ public final class Timekeeping {
         if (start.settled()) {
             clock.settle();
             LOG.info(
-                    "Shard {}: the cluster's time is {}, by {} of {} members",
+                    "Shard {}: the cluster time is {}, based on {} of {} members",
                     shard,
                     clock.instant(),
                     clocks.size(),
@@ -137,11 +137,12 @@ public final class Timekeeping {
         } else if (unsettledTerm != asking.term()) {
             unsettledTerm = asking.term();
             LOG.warn(
-                    "Shard {}: the cluster was stopped, and its nodes do not agree on the time: {}; {} of {} members"
-                            + " answer. It goes on from {}, and forward as soon as more of them agree",
+                    "Shard {}: after a full cluster shutdown, the nodes' clocks disagree: {}; {} of {}"
+                            + " members responded. The cluster time resumes at {} and will move forward once"
+                            + " more members agree",
                     shard,
                     clocks.stream()
-                            .map(one -> one.label() + " says "
+                            .map(one -> one.label() + " reports "
                                     + Instant.ofEpochMilli(one.time().wallMillis()))
                             .collect(Collectors.joining(", ")),
                     clocks.size(),
@@ -187,7 +188,11 @@ public final class Timekeeping {
                             .thenAccept(bytes -> heard(member, ClockCall.decode(bytes))),
                     (done, failure) -> {
                         if (failure != null) {
-                            LOG.debug("Shard {}: {} does not say what the time is", shard, member.label(), failure);
+                            LOG.debug(
+                                    "Shard {}: node {} did not respond to the clock query",
+                                    shard,
+                                    member.label(),
+                                    failure);
                         }
                         countDown();
                     });

@@ -62,8 +62,8 @@ public final class WrongClock {
                     attempted = true;
                     attemptedAt = nanoTicker.getAsLong();
                     LOG.warn(
-                            "Shard {}: the clock of this node is {} ms {} the cluster's time, that of {} is right:"
-                                    + " handing the leadership over",
+                            "Shard {}: the clock of this node is {} ms {} the cluster time, while the"
+                                    + " clock of {} is correct; transferring leadership to that node",
                             shard,
                             Math.abs(ahead),
                             ahead > 0 ? "ahead of" : "behind",

@@ -159,7 +159,7 @@ final class PageWriterTest {
         runPageThread();
         runPageThread();
 
-        assertThat(pages.fenced).contains("cannot be written");
+        assertThat(pages.fenced).contains("failed to write the pages");
         assertThat(heard).containsExactly("a refused");
         assertThat(pages.seen).isZero();
     }

@@ -43,7 +43,7 @@ final class ConfigurationFilesTest {
         assertThatThrownBy(() -> ConfigurationFiles.first(directory)).hasMessageContaining("first-members.properties");
 
         Files.writeString(directory.resolve("first-members.properties"), "member.n1=10.0.0.1:7400 n1\n");
-        assertThatThrownBy(() -> ConfigurationFiles.first(directory)).hasMessageContaining("a line that is no member");
+        assertThatThrownBy(() -> ConfigurationFiles.first(directory)).hasMessageContaining("invalid member line");
     }
 
     @Test

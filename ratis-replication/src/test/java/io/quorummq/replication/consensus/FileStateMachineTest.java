@@ -97,7 +97,7 @@ final class FileStateMachineTest {
     void onlyTheNodesOwnWriterWrites() throws Exception {
         assertThat(machine.startTransaction(request(writer)).getException()).isNull();
         assertThat(machine.startTransaction(request(ClientId.randomId())).getException())
-                .hasMessageContaining("takes no entries from client");
+                .hasMessageContaining("does not accept entries from client");
     }
 
     @Test

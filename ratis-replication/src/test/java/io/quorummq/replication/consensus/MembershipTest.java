@@ -159,7 +159,7 @@ final class MembershipTest {
                     .toList();
             assertThatThrownBy(
                             () -> old.raft.membership().change(members, others).get(30, TimeUnit.SECONDS))
-                    .hasMessageContaining("hand the leadership over first");
+                    .hasMessageContaining("transfer leadership first");
 
             old.raft
                     .leaderRole()
@@ -275,7 +275,7 @@ final class MembershipTest {
             member.raft.close();
             assertThatThrownBy(() -> member.raft.open(RaftMember.Formation.JOINING))
                     .isInstanceOf(IOException.class)
-                    .hasMessageContaining("a new node begins with an empty directory");
+                    .hasMessageContaining("a new node must start with an empty directory");
 
             member.raft.open(RaftMember.Formation.FIRST_START);
             assertThat(member.raft.part()).isEqualTo(RaftMember.Part.MEMBER);
@@ -291,7 +291,7 @@ final class MembershipTest {
             var sameLabel = new Member(UUID.randomUUID(), "n1", "127.0.0.1", 9);
             var moved = new Member(leader.member.id(), "n1", "127.0.0.1", 9);
 
-            assertRefused(leader, List.of(now.get(0), stranger), now, "have changed meanwhile");
+            assertRefused(leader, List.of(now.get(0), stranger), now, "has changed in the meantime");
             assertRefused(leader, now, List.of(now.get(0), sameLabel), "same uuid, label or address");
             assertRefused(leader, now, List.of(moved), "only with a new uuid");
             assertThat(leader.raft.membership().members()).isEqualTo(now);
@@ -305,7 +305,7 @@ final class MembershipTest {
             var silent = cluster.joining("n2", null);
             silent.raft.close();
 
-            assertThatThrownBy(() -> cluster.change(silent, null)).hasMessageContaining("does not answer");
+            assertThatThrownBy(() -> cluster.change(silent, null)).hasMessageContaining("does not respond");
 
             var acks = new Acks();
             acks.appendAll(leader.leadership().orElseThrow().log(), 0, 10);

@@ -148,7 +148,7 @@ final class RepairTest {
 
         var repair = alone.raft.repair(Duration.ZERO);
 
-        assertThatThrownBy(() -> repair.get(60, TimeUnit.SECONDS)).hasMessageContaining("no node gave its files");
+        assertThatThrownBy(() -> repair.get(60, TimeUnit.SECONDS)).hasMessageContaining("no node sent its files");
         assertThat(alone.raft.isOpen()).isTrue();
     }
 

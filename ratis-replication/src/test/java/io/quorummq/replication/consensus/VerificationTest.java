@@ -101,7 +101,7 @@ final class VerificationTest {
             assertThat(redone)
                     .failsWithin(TestCluster.PATIENCE)
                     .withThrowableThat()
-                    .withMessageContaining("redoing");
+                    .withMessageContaining("still replaying");
             cluster.leader();
             var again = node.raft.verify().get(30, TimeUnit.SECONDS);
             assertThat(states.of(0)

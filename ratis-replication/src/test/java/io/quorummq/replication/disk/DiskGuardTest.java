@@ -116,7 +116,7 @@ final class DiskGuardTest {
         }
 
         assertThat(closed).hasSize(3);
-        assertThat(lines).hasSize(4).last().asString().startsWith("warn").contains("tried again");
+        assertThat(lines).hasSize(4).last().asString().startsWith("warn").contains("will retry");
 
         disk.failing = false;
         troubled.tick();

@@ -54,16 +54,16 @@ final class ClusterConfigurationTest {
     @CsvSource(delimiter = '|', textBlock = """
             version=2,cluster.id=ID,node.id=n1,node.n1=a:1                | written by a newer version of QuorumMQ: its format is 2
             cluster.id=ID,node.id=n1,node.n1=a:1                          | version is missing
-            version=0,cluster.id=ID,node.id=n1,node.n1=a:1                | version=0; allowed: a number from 1
+            version=0,cluster.id=ID,node.id=n1,node.n1=a:1                | version=0; allowed: an integer of at least 1
             version=1,cluster.id=seven,node.id=n1,node.n1=a:1             | cluster.id=seven; allowed: a uuid
-            version=1,cluster.id=ID,node.id=N1,node.n1=a:1                | node.id=N1; allowed: 1 to 32 of lower-case
+            version=1,cluster.id=ID,node.id=N1,node.n1=a:1                | node.id=N1; allowed: 1 to 32 lower-case
             version=1,cluster.id=ID,node.id=n2,node.n1=a:1                | node.id=n2, but there is no node.n2; allowed: one of n1
             version=1,cluster.id=ID,node.id=n1,node.n1=a:70000            | node.n1=a:70000; allowed: HOST:PORT
             version=1,cluster.id=ID,node.id=n1,node.n1=a:1,node.n2=a:1    | node.n1 and node.n2 are both a:1
-            version=1,cluster.id=ID,node.id=n1,node.n1=a:1,node.n1=b:1    | node.n1 stands there twice
-            version=1,cluster.id=ID,node.id=n1,node.n1=a:1,node.N_2=b:1   | node.N_2 names no node
+            version=1,cluster.id=ID,node.id=n1,node.n1=a:1,node.n1=b:1    | node.n1 appears twice
+            version=1,cluster.id=ID,node.id=n1,node.n1=a:1,node.N_2=b:1   | node.N_2 does not contain a valid node label
             version=1,cluster.id=ID,node.id=n1,node.n1=a:1,colour=red     | unknown key colour
-            version=1,cluster.id=ID,node.id=n1,node.n1                    | is not of the form key=value
+            version=1,cluster.id=ID,node.id=n1,node.n1                    | is neither of the form key=value
             """)
     void aBadFileIsRefused(String lines, String refusal) throws Exception {
         var file = directory.resolve("cluster.properties");

@@ -122,7 +122,8 @@ final class FormationTest {
 
         assertThatThrownBy(() -> machines.start("n2"))
                 .isInstanceOf(ConfigurationException.class)
-                .hasMessageContaining("member n2 was formed before and lost its data: quorummq cluster replace n2");
+                .hasMessageContaining(
+                        "member n2 was formed before and lost its data; run: quorummq cluster replace n2");
         assertThat(machines.files("n2").identity()).isEmpty();
     }
 
@@ -161,7 +162,7 @@ final class FormationTest {
         machines.copyBundle("n2");
 
         assertThatThrownBy(() -> machines.start("n2"))
-                .hasMessageContaining("was not there when member n2 was formed")
+                .hasMessageContaining("did not take part in the formation of member n2")
                 .hasMessageContaining("quorummq cluster replace n2");
     }
 
@@ -175,7 +176,8 @@ final class FormationTest {
             machines.up(label);
         }
 
-        assertThatThrownBy(() -> machines.start("n1")).hasMessageContaining("was not there when member n1 was formed");
+        assertThatThrownBy(() -> machines.start("n1"))
+                .hasMessageContaining("did not take part in the formation of member n1");
     }
 
     @Test
@@ -217,7 +219,7 @@ final class FormationTest {
     @Test
     void aTokenOfAnotherClusterOrNodeIsRefusedAndNothingChanges() {
         machines.files("n1").write(new BootstrapToken(new UUID(8, 8), "n1", Map.of("n1", new UUID(1, 1))));
-        assertThatThrownBy(() -> machines.start("n1")).hasMessageContaining("is of cluster " + new UUID(8, 8));
+        assertThatThrownBy(() -> machines.start("n1")).hasMessageContaining("belongs to cluster " + new UUID(8, 8));
 
         machines.files("n2").write(machines.files("n3").token().orElseThrow());
         assertThatThrownBy(() -> machines.start("n2")).hasMessageContaining("is for node n3");
@@ -258,7 +260,7 @@ final class FormationTest {
 
         assertThatThrownBy(() -> machines.start("n1"))
                 .isInstanceOf(ConfigurationException.class)
-                .hasMessageContaining("begins with the files of the backup abc")
+                .hasMessageContaining("starts with the files of the backup abc")
                 .hasMessageContaining("with nothing");
         assertThat(machines.files("n1").token()).isPresent();
     }

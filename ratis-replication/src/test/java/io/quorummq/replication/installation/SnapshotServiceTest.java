@@ -116,7 +116,7 @@ final class SnapshotServiceTest {
         service.expire();
 
         assertThat(service.targets()).isEmpty();
-        refused(blocks(), "begin anew");
+        refused(blocks(), "no snapshot transfer in progress");
         apply(2, 3, new FileOperation.Create(new FileId(2), new FileName("b")));
         store.checkpoint().finish();
         assertThat(Files.exists(directory.resolve("data/1"))).isFalse();
@@ -131,7 +131,7 @@ final class SnapshotServiceTest {
 
         assertThat(service.targets()).isEmpty();
         refused(SnapshotCall.BEGIN.request(SHARD, TARGET, 0), "nearly full");
-        refused(SnapshotCall.HOLD.request(SHARD, TARGET, 0), "does not keep its log");
+        refused(SnapshotCall.HOLD.request(SHARD, TARGET, 0), "does not retain its log");
     }
 
     @Test
@@ -150,14 +150,14 @@ final class SnapshotServiceTest {
 
         service.offer(null);
 
-        refused(blocks(), "begin anew");
+        refused(blocks(), "no snapshot transfer in progress");
         refused(SnapshotCall.BEGIN.request(SHARD, TARGET, 0), "closed");
     }
 
     @Test
     void whatCannotBeReadIsRefused() {
         refused(new byte[0], "cannot be read");
-        refused(new byte[] {99}, "call 99");
+        refused(new byte[] {99}, "request type 99");
         refused(SnapshotCall.BEGIN.request("other", TARGET, 0), "no shard 'other'");
         refused(new byte[] {1, 1, '0', 0}, "cannot be read");
     }

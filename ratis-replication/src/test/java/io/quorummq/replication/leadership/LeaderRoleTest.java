@@ -277,7 +277,7 @@ final class LeaderRoleTest {
         var second = leaderRole.resign();
 
         first.get(10, TimeUnit.SECONDS);
-        assertThatThrownBy(() -> second.get(10, TimeUnit.SECONDS)).hasMessageContaining("does not lead");
+        assertThatThrownBy(() -> second.get(10, TimeUnit.SECONDS)).hasMessageContaining("is not the leader");
         assertThat(ballot.calls).containsExactly("transfer fenced");
     }
 

@@ -204,7 +204,7 @@ final class LogWriterTest {
         replies.get(0).complete(Outcome.DROPPED);
 
         await().untilAsserted(() -> assertThat(acks.failed).containsExactly(1L));
-        assertThat(fenced.get(0)).hasMessageContaining("does not count");
+        assertThat(fenced.get(0)).hasMessageContaining("committed but dropped");
     }
 
     @Test

@@ -85,7 +85,7 @@ final class PeerCallsTest {
         assertThatThrownBy(() ->
                         calls(null).call(node, "large", new byte[1], LIMIT).get())
                 .hasCauseInstanceOf(IOException.class)
-                .hasMessageContaining("allowed: " + PeerProtocol.MESSAGE_BYTES_MAX);
+                .hasMessageContaining("the maximum is " + PeerProtocol.MESSAGE_BYTES_MAX);
     }
 
     @Test
@@ -171,7 +171,7 @@ final class PeerCallsTest {
                         .call(node, "slow", new byte[0], Duration.ofMillis(1_500))
                         .get())
                 .hasCauseInstanceOf(TimeoutException.class)
-                .hasMessageContaining("did not answer in time");
+                .hasMessageContaining("did not respond in time");
         await().until(pending::isCancelled);
     }
 
@@ -219,7 +219,7 @@ final class PeerCallsTest {
         assertThatThrownBy(() ->
                         calls(null).call(node, "count", new byte[0], LIMIT).get())
                 .hasCauseInstanceOf(NotSentException.class)
-                .hasMessageContaining("that node may want TLS");
+                .hasMessageContaining("that node may require TLS");
         assertThat(served).hasValue(0);
     }
 

@@ -60,7 +60,7 @@ final class ServerClosingTest {
             assertThatThrownBy(() -> ServerClosing.close(server, division, Duration.ofMillis(300)))
                     .isInstanceOf(CloseTimeoutException.class)
                     .hasMessageContaining("did not close within PT0.3S")
-                    .hasRootCauseMessage("where the closing thread is");
+                    .hasRootCauseMessage("stack trace of the closing thread");
             closing.countDown();
         }
     }

@@ -84,7 +84,7 @@ final class EntryTest {
         builder.write(FILE, 0, ByteBuffer.allocate(largest));
         assertThatThrownBy(() -> builder.write(FILE, largest, ByteBuffer.allocate(1)))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("allowed are " + Entry.BYTES_MAX);
+                .hasMessageContaining("exceeds the maximum of " + Entry.BYTES_MAX);
     }
 
     @Test
@@ -94,7 +94,8 @@ final class EntryTest {
 
         assertThatThrownBy(() -> Entry.decode(encoded))
                 .isInstanceOf(FormatException.class)
-                .hasMessage("an entry of version 9, this program knows version 1: start a newer program");
+                .hasMessage(
+                        "an entry has version 9, but this release supports version 1; start a newer version of QuorumMQ");
     }
 
     @Test
@@ -134,7 +135,7 @@ final class EntryTest {
         assertThat(new FileName("x".repeat(FileName.BYTES_MAX)).value()).hasSize(FileName.BYTES_MAX);
         assertThatThrownBy(() -> new FileName("x".repeat(FileName.BYTES_MAX + 1)))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage("file name of 513 bytes: allowed are 1 to 512");
+                .hasMessage("invalid file name length of 513 bytes: must be between 1 and 512");
     }
 
     private static ByteBuffer bytes(String text) {

@@ -187,7 +187,7 @@ final class StoreTest {
 
         assertThatThrownBy(() -> restarted.read(FIRST, 0, ByteBuffer.allocate(1)))
                 .isInstanceOf(IllegalStateException.class)
-                .hasMessageContaining("before redo has passed entry 0");
+                .hasMessageContaining("until the replay has passed log entry 0");
         assertThatThrownBy(restarted::checkpoint).isInstanceOf(IllegalStateException.class);
         assertThatThrownBy(restarted::tableHash).isInstanceOf(IllegalStateException.class);
         restarted.skip(new LogPosition(1, 0));
@@ -216,7 +216,7 @@ final class StoreTest {
         assertThat(store.failure()).isPresent();
         assertThatThrownBy(() -> apply(1, new Entry(1, 2, 0, List.of(write(FIRST, 0, "x")))))
                 .isInstanceOf(IllegalStateException.class)
-                .hasMessageContaining("failed before");
+                .hasMessageContaining("has already failed");
     }
 
     @Test
@@ -247,7 +247,7 @@ final class StoreTest {
 
         assertThatThrownBy(() -> Store.open(disk, SETTINGS))
                 .isInstanceOf(FormatException.class)
-                .hasMessageContaining("has version 2, this program knows version 1: start a newer program");
+                .hasMessageContaining("has version 2, but this release supports version 1");
     }
 
     @Test
@@ -289,7 +289,7 @@ final class StoreTest {
 
         assertThatThrownBy(() -> held.read(0, ByteBuffer.allocate(3)))
                 .isInstanceOf(IllegalStateException.class)
-                .hasMessage("data/1 (a) was cut or deleted while it was read at offset 0");
+                .hasMessage("data/1 (a) was truncated or deleted while it was being read at offset 0");
     }
 
     @Test
@@ -307,7 +307,7 @@ final class StoreTest {
         apply(1, new Entry(1, 1, 0, List.of(create(FIRST, "a"), write(FIRST, 0, "abc"))));
 
         assertThatThrownBy(() -> store.read(FIRST, 1, ByteBuffer.allocate(3)))
-                .hasMessage("reading 3 bytes at offset 1 of data/1 (a), which has 3");
+                .hasMessage("cannot read 3 bytes at offset 1 of data/1 (a), whose length is 3");
     }
 
     private static Store opened(Disk disk) {

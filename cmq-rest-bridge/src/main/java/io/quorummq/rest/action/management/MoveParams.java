@@ -31,7 +31,7 @@ final class MoveParams {
         try {
             return Long.parseLong(text);
         } catch (NumberFormatException e) {
-            throw CmqError.WRONG_TYPE.because("msgId", text, "the number of a message");
+            throw CmqError.WRONG_TYPE.because("msgId", text, "a numeric message ID");
         }
     }
 
@@ -41,7 +41,7 @@ final class MoveParams {
                 .filter(name -> name.startsWith("msgId") && params.isEmpty(name))
                 .findAny()
                 .ifPresent(name -> {
-                    throw CmqError.WRONG_TYPE.because(name, "", "the number of a message");
+                    throw CmqError.WRONG_TYPE.because(name, "", "a numeric message ID");
                 });
         return new Move.Request(
                 kind,

@@ -45,7 +45,7 @@ final class MessageParams {
         if (params.flag("transaction").orElse(0) == 1) {
             if (id.isPresent()) {
                 throw CmqError.PARAMETERS_ERROR.because(
-                        DEDUPLICATION_ID, id.get().value(), "either this or transaction");
+                        DEDUPLICATION_ID, id.get().value(), "either this parameter or transaction, but not both");
             }
             var first = Attribute.FIRST_QUERY_INTERVAL;
             return queue.prepare(

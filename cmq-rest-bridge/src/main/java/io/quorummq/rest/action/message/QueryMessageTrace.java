@@ -28,7 +28,8 @@ public final class QueryMessageTrace implements Action {
     public CompletionStage<Reply> perform(Queues queues, Params params, Caller caller) {
         var isOfTopic = params.text("topicName").isPresent();
         if (isOfTopic && params.text("queueName").isPresent()) {
-            throw CmqError.PARAMETERS_ERROR.because("topicName", params.topicName(), "either this or queueName");
+            throw CmqError.PARAMETERS_ERROR.because(
+                    "topicName", params.topicName(), "either this parameter or queueName, but not both");
         }
         var query = query(params);
         var found = isOfTopic
@@ -43,7 +44,8 @@ public final class QueryMessageTrace implements Action {
         var limit = params.within("limit", 1, EVENTS_MAX).orElse(EVENTS_DEFAULT);
         var cursor = params.text("cursor")
                 .map(text -> TraceCursor.parse(text)
-                        .orElseThrow(() -> CmqError.WRONG_TYPE.because("cursor", text, "the nextCursor of an answer")))
+                        .orElseThrow(() ->
+                                CmqError.WRONG_TYPE.because("cursor", text, "the nextCursor of a previous response")))
                 .orElse(TraceCursor.FIRST);
         return new TraceQuery(params.text("msgId").orElse(""), start * 1000, end * 1000 + 999, (int) limit, cursor);
     }

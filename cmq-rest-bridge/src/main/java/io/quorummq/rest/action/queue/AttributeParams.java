@@ -37,7 +37,7 @@ public final class AttributeParams {
         var json = params.text("deadLetterPolicy");
         if (json.isPresent() && !flat.isEmpty()) {
             throw CmqError.DEAD_LETTER_PARAMETERS.because(
-                    "deadLetterPolicy", json.get(), "either this or " + flat.keySet());
+                    "deadLetterPolicy", json.get(), "either this parameter or " + flat.keySet() + ", but not both");
         }
         if (isNone(params, "deadLetterPolicy")) {
             changes = changes.withoutDeadLetterPolicy();

@@ -21,7 +21,7 @@ public final class FilterParams {
         var tags = params.texts("filterTag");
         var keys = params.texts("bindingKey");
         if (!tags.isEmpty() && !keys.isEmpty()) {
-            throw CmqError.PARAMETERS_ERROR.because("filterTag", tags, "either this or bindingKey");
+            throw CmqError.PARAMETERS_ERROR.because("filterTag", tags, "filterTag or bindingKey, but not both");
         }
         if (tags.size() > TAGS_MAX) {
             throw CmqError.TOO_MANY_FILTER_TAGS.because("filterTag", tags.size(), "at most " + TAGS_MAX);

@@ -49,7 +49,8 @@ public final class TargetParams {
     static Target changed(Target target, Params params) {
         var protocol = params.text("protocol").filter(given -> !given.equalsIgnoreCase(protocol(target)));
         if (protocol.isPresent()) {
-            throw CmqError.PROTOCOL.because("protocol", protocol.get(), protocol(target) + ", which it has");
+            throw CmqError.PROTOCOL.because(
+                    "protocol", protocol.get(), protocol(target) + ", because the protocol cannot be changed");
         }
         var retries = params.text("notifyStrategy")
                 .map(given -> named(RetryPolicy.values(), "notifyStrategy", given, CmqError.NOTIFY_STRATEGY));
@@ -99,7 +100,7 @@ public final class TargetParams {
         }
         for (var name : List.of("deadLetterQueueName", "signatureKey", "ordered")) {
             if (params.text(name).isPresent() && !isNone(params, name)) {
-                throw CmqError.PARAMETERS_ERROR.because("protocol", QUEUE, "http, for a " + name);
+                throw CmqError.PARAMETERS_ERROR.because("protocol", QUEUE, "http, because " + name + " is set");
             }
         }
         return new Target.OfQueue(
@@ -132,8 +133,7 @@ public final class TargetParams {
 
     private static QueueName queue(String endpoint) {
         if (!QueueName.isValid(endpoint)) {
-            throw CmqError.ENDPOINT_FORMAT.because(
-                    "endpoint", endpoint, "the name of a queue, since protocol is queue");
+            throw CmqError.ENDPOINT_FORMAT.because("endpoint", endpoint, "a queue name, because protocol is queue");
         }
         return new QueueName(endpoint);
     }

@@ -76,7 +76,7 @@ final class Coordinator implements ProtonDeliveryHandler {
             session.getTransaction(new Binary(transaction.getXid().getGlobalTransactionId()), true)
                     .rollback();
         } catch (Exception e) {
-            LOG.warn("A transaction that a client left undecided could not be rolled back", e);
+            LOG.warn("Failed to roll back a transaction that an AMQP client left open", e);
         }
     }
 }

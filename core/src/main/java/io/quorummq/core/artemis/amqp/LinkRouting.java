@@ -75,7 +75,11 @@ public final class LinkRouting implements EventHandler {
         try {
             session.checkAddressAndAutocreateIfPossible(name, type);
         } catch (ActiveMQException refused) {
-            LOG.debug("Address {} cannot be {} as well; the consumer is told next", name, type, refused);
+            LOG.debug(
+                    "Failed to add a routing type to address {} ({}); the consumer will be rejected",
+                    name,
+                    type,
+                    refused);
         }
     }
 

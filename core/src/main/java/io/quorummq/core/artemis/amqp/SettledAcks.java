@@ -50,7 +50,7 @@ final class SettledAcks {
         try {
             ending.commit();
         } catch (Exception e) {
-            LOG.warn("Acknowledged messages will be delivered again: {}", e.toString());
+            LOG.warn("Failed to commit acknowledgements; the messages will be redelivered: {}", e.toString());
         } finally {
             session.resetContext(before);
         }

@@ -363,7 +363,8 @@ public final class ArtemisBroker implements Broker {
                 throw CmqError.PARAMETERS_ERROR.because(
                         attribute.parameter(),
                         value,
-                        "once every node knows it; 'quorummq cluster status' names those that are older");
+                        "only after all nodes support this attribute; 'quorummq cluster status' lists"
+                                + " the nodes that need an upgrade");
             }
         });
     }

@@ -153,7 +153,7 @@ final class CmqSender {
                 : CmqError.PARAMETERS_ERROR.because(
                         "queueName",
                         queue.getName(),
-                        "a queue whose filter takes the message: "
+                        "a queue whose filter matches the message; this queue's filter is "
                                 + queue.getFilter().getFilterString());
     }
 

@@ -99,7 +99,7 @@ final class SendsOnce {
                 var hash = ByteBuffer.wrap(digest.digest(id.value().getBytes(StandardCharsets.US_ASCII)));
                 return new MessageId(hash.getLong() >>> 2 | 1L << 62);
             } catch (NoSuchAlgorithmException impossible) {
-                throw new IllegalStateException("every Java has SHA-256", impossible);
+                throw new IllegalStateException("SHA-256 is required on every Java platform", impossible);
             }
         }
     }

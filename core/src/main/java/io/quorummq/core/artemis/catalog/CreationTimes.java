@@ -50,7 +50,11 @@ public final class CreationTimes implements EnginePart, ActiveMQServerQueuePlugi
         try {
             records.store(key(queue), Long.toString(millis));
         } catch (Exception e) {
-            LOG.warn("Queue {} will seem to be made at the next start", queue.getName(), e);
+            LOG.warn(
+                    "Failed to store the creation time of queue {}; after a restart, the startup time will be"
+                            + " reported instead",
+                    queue.getName(),
+                    e);
         }
     }
 
@@ -68,7 +72,7 @@ public final class CreationTimes implements EnginePart, ActiveMQServerQueuePlugi
         try {
             records.delete(key(queue));
         } catch (Exception e) {
-            LOG.warn("When queue {} was made is remembered, though it is gone", queue.getName(), e);
+            LOG.warn("Failed to delete the stored creation time of deleted queue {}", queue.getName(), e);
         }
     }
 

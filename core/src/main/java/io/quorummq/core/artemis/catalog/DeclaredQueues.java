@@ -31,15 +31,15 @@ public final class DeclaredQueues {
         }
         if (type == RoutingType.ANYCAST && queue.getName().equals(queue.getAddress())) {
             LOG.warn(
-                    "Queue {} was multicast and becomes anycast, as broker.xml declares it: queue consumers find its"
-                            + " {} messages again",
+                    "Changing queue {} from multicast to anycast, as declared in broker.xml; its {}"
+                            + " messages are available to queue consumers again",
                     queue.getName(),
                     queue.getMessageCount());
             return;
         }
         LOG.warn(
-                "Queue {} is {}, but broker.xml declares it as {}: it stays {}, and its messages ({}) stay in reach;"
-                        + " declare it so, or delete it first",
+                "Queue {} is {}, but broker.xml declares it as {}. It stays {} so that its messages"
+                        + " ({}) remain accessible. Correct the declaration, or delete the queue first",
                 queue.getName(),
                 name(queue.getRoutingType()),
                 name(type),

@@ -65,7 +65,7 @@ public final class DeletedTemporaryQueues implements ActiveMQServerQueuePlugin, 
     private void refuse(SimpleString address) throws ActiveMQException {
         if (names.contains(address)) {
             // which core clients understand as well
-            throw new ActiveMQAMQPNotFoundException("the temporary queue " + address + " is gone");
+            throw new ActiveMQAMQPNotFoundException("the temporary queue " + address + " has been deleted");
         }
     }
 }

@@ -64,7 +64,7 @@ public final class DeletionRules implements ActiveMQServerQueuePlugin, ActiveMQS
     public static void requireSubscription(Queue queue) throws ActiveMQException {
         if (queue.getRoutingType() == RoutingType.ANYCAST) {
             throw new ActiveMQException(
-                    queue.getName() + " is a queue and no subscription", ActiveMQExceptionType.QUEUE_DOES_NOT_EXIST);
+                    queue.getName() + " is a queue, not a subscription", ActiveMQExceptionType.QUEUE_DOES_NOT_EXIST);
         }
     }
 

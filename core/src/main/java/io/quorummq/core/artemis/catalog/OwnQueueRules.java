@@ -45,8 +45,8 @@ public final class OwnQueueRules implements ActiveMQServerConsumerPlugin, Active
     private static void refuse(SimpleString queue) throws ActiveMQException {
         var own = InternalQueues.of(queue);
         if (own.isPresent()) {
-            throw new ActiveMQSecurityException(
-                    "queue " + queue + " is the broker's own, for " + own.get().content());
+            throw new ActiveMQSecurityException("queue " + queue + " is an internal queue of the broker, used for "
+                    + own.get().content());
         }
     }
 }

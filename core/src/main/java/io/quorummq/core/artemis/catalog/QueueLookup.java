@@ -105,17 +105,15 @@ public final class QueueLookup {
             return "a temporary queue";
         }
         if (queue.isInternalQueue()) {
-            return "a queue of the broker's own";
+            return "an internal queue of the broker";
         }
         if (!queue.getName().equals(queue.getAddress())) {
             return "a queue of address " + queue.getAddress();
         }
         if (queue.isNonDestructive()) {
-            return "a non-destructive queue, which CMQ does not know";
+            return "a non-destructive queue, which CMQ does not support";
         }
-        return queue instanceof GateQueue
-                ? "a queue that is not stored"
-                : "a last-value queue, which CMQ does not know";
+        return queue instanceof GateQueue ? "a non-durable queue" : "a last-value queue, which CMQ does not support";
     }
 
     /**
@@ -170,8 +168,8 @@ public final class QueueLookup {
 
     private static ActiveMQException nameTaken(SimpleString name, Queue other) {
         return new ActiveMQException(
-                "there can be no queue " + name + ", since this name is that of " + kind(other)
-                        + "; its messages are at " + other.getAddress() + "::" + name,
+                "cannot create queue " + name + " because the name is already used by " + kind(other)
+                        + "; its messages are available at " + other.getAddress() + "::" + name,
                 ActiveMQExceptionType.INVALID_QUEUE_CONFIGURATION);
     }
 

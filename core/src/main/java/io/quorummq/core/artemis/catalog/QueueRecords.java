@@ -103,7 +103,7 @@ public final class QueueRecords implements EnginePart, ActiveMQServerQueuePlugin
         try {
             records.delete(queue.getName().toString());
         } catch (Exception e) {
-            LOG.warn("The attributes of queue {} are remembered, though it is gone", queue.getName(), e);
+            LOG.warn("Failed to delete the stored attributes of deleted queue {}", queue.getName(), e);
         }
     }
 }

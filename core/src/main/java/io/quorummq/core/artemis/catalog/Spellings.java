@@ -71,7 +71,11 @@ public final class Spellings implements EnginePart, ActiveMQServerQueuePlugin {
             try {
                 records.store(spelling, Long.toString(queue.getID()));
             } catch (Exception e) {
-                LOG.warn("That {} means queue {} is forgotten at the next start", spelling, queue.getName(), e);
+                LOG.warn(
+                        "Failed to store the alias {} of queue {}; the alias will be lost at the next restart",
+                        spelling,
+                        queue.getName(),
+                        e);
             }
         });
     }
@@ -80,7 +84,8 @@ public final class Spellings implements EnginePart, ActiveMQServerQueuePlugin {
     public void afterCreateQueue(Queue queue) {
         if (meant.containsKey(queue.getName().toString())) {
             LOG.warn(
-                    "Queue {} was made, but CMQ callers have written {} for another queue, and go on to mean that one",
+                    "Queue {} was created, but CMQ callers already use {} as an alias of another"
+                            + " queue; their requests will continue to go to that queue",
                     queue.getName(),
                     queue.getName());
         }
@@ -108,7 +113,7 @@ public final class Spellings implements EnginePart, ActiveMQServerQueuePlugin {
         try {
             records.delete(spelling);
         } catch (Exception e) {
-            LOG.warn("What {} meant is remembered, though that queue is gone", spelling, e);
+            LOG.warn("Failed to delete the stored alias {} of a deleted queue", spelling, e);
         }
     }
 }

@@ -64,7 +64,7 @@ public final class HeldAnswers {
 
     /** The engine ends: who still waits will not hear that it is durable. */
     public void end() {
-        var reason = new IllegalStateException("the engine has ended: whether it is stored is not known");
+        var reason = new IllegalStateException("the engine has stopped; whether the operation was stored is not known");
         last.keySet().forEach(context -> fail(context, reason));
     }
 }

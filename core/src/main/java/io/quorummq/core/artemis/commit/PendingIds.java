@@ -45,7 +45,7 @@ final class PendingIds {
             return mine;
         }
         if (holder.tx == tx) {
-            throw new ActiveMQDuplicateIdException("one transaction has two messages to " + address
+            throw new ActiveMQDuplicateIdException("the transaction contains two messages to " + address
                     + " with duplicate id " + ByteUtil.toSimpleString(id));
         }
         throw uncertain(address, id);
@@ -61,8 +61,8 @@ final class PendingIds {
     /** Says neither that the message is stored nor that it is not. */
     static ActiveMQException uncertain(SimpleString address, byte[] id) {
         return new ActiveMQException(
-                "a message to " + address + " with duplicate id " + ByteUtil.toSimpleString(id)
-                        + " is being stored: whether it will be is not known yet; send this one again",
+                "another message to " + address + " with duplicate id " + ByteUtil.toSimpleString(id)
+                        + " is being stored and its outcome is not known yet; send this message again",
                 ActiveMQExceptionType.TRANSACTION_ROLLED_BACK);
     }
 

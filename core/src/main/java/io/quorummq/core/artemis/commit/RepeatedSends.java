@@ -212,7 +212,7 @@ public final class RepeatedSends implements ActiveMQServerMessagePlugin, ActiveM
                 claim = pending.claim(address, id, tx);
                 if (tracked(server.getPostOffice(), address).isStored(id)) {
                     throw new ActiveMQDuplicateIdException("a message to " + address + " with duplicate id "
-                            + ByteUtil.toSimpleString(id) + " is stored");
+                            + ByteUtil.toSimpleString(id) + " is already stored");
                 }
             } catch (ActiveMQException taken) {
                 tx.rollback();

@@ -110,7 +110,7 @@ public final class XaOwners implements ActiveMQServerResourcePlugin {
                     records.delete(key);
                 }
             } catch (Exception e) {
-                LOG.debug("The owner of a transaction that has ended is kept: {}", key, e);
+                LOG.debug("Failed to delete the owner record of completed transaction {}", key, e);
             }
         }
     }

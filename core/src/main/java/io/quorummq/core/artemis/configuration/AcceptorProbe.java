@@ -89,7 +89,7 @@ public final class AcceptorProbe {
         return Objects.toString(thrown.getMessage(), "")
                 .lines()
                 .findFirst()
-                .orElse("the file is damaged or has another format");
+                .orElse("the file is corrupt or has a different format");
     }
 
     private boolean isTls() {

@@ -39,13 +39,14 @@ public final class BrokerXml {
      */
     public static BrokerXml read(Path file, Path home) {
         if (!Files.isReadable(file)) {
-            throw new ConfigurationException("there is no readable configuration file " + file);
+            throw new ConfigurationException("configuration file " + file + " does not exist or is not readable");
         }
         var document = emptyDocument();
         var included = new ArrayList<Path>();
         new ElementReader(file, home, document, included).read();
         var core = first(document, CORE)
-                .orElseThrow(() -> new ConfigurationException(file + " has no <core> element: it is no broker.xml"));
+                .orElseThrow(() ->
+                        new ConfigurationException(file + " is not a valid broker.xml: it has no <core> element"));
         return new BrokerXml(file, core, first(document, "jms"), included);
     }
 

@@ -125,11 +125,12 @@ final class ElementReader extends DefaultHandler2 {
         if (reference == null
                 || attributes.getValue("xpointer") != null
                 || "text".equals(attributes.getValue("parse"))) {
-            throw new ConfigurationException(place() + ": xi:include takes a whole XML file; allowed: href=\"FILE\"");
+            throw new ConfigurationException(
+                    place() + ": xi:include can only include a whole XML file; allowed: href=\"FILE\"");
         }
         if (depth == INCLUDES_MAX) {
-            throw new ConfigurationException(
-                    place() + ": " + INCLUDES_MAX + " files include each other, perhaps in a circle");
+            throw new ConfigurationException(place() + ": includes are nested more than " + INCLUDES_MAX
+                    + " levels deep; check for a circular include");
         }
         var other = new IncludedFile(file, home).named(reference, place());
         if (Files.exists(other)) {
@@ -137,7 +138,7 @@ final class ElementReader extends DefaultHandler2 {
             new ElementReader(other, home, open.element(), included, depth + 1).read();
             skipped = 1;
         } else {
-            missing = place() + ": there is no file " + other + " to include";
+            missing = place() + ": included file " + other + " does not exist";
             open.push(open.element());
         }
     }

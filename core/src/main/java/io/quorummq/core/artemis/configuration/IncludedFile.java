@@ -33,7 +33,6 @@ record IncludedFile(Path from, Path home) {
     }
 
     private static ConfigurationException refusal(String reference, Place place) {
-        return new ConfigurationException(
-                place + ": '" + reference + "' cannot be included; allowed: a file of this machine");
+        return new ConfigurationException(place + ": '" + reference + "' cannot be included; allowed: a local file");
     }
 }

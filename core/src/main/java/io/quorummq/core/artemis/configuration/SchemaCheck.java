@@ -34,8 +34,8 @@ final class SchemaCheck {
 
     private static final Pattern NO_VALUE =
             Pattern.compile("^('.*') is not a valid value for '(\\w+)'\\.$", Pattern.DOTALL);
-    private static final Map<String, String> ALLOWED = Map.of(
-            "boolean", "true or false", "integer", "a whole number", "decimal", "a number", "double", "a number");
+    private static final Map<String, String> ALLOWED =
+            Map.of("boolean", "true or false", "integer", "an integer", "decimal", "a number", "double", "a number");
 
     private SchemaCheck() {}
 
@@ -48,7 +48,8 @@ final class SchemaCheck {
                 return SchemaFactory.newInstance(XMLConstants.W3C_XML_SCHEMA_NS_URI)
                         .newSchema(XMLUtil.findResource("schema/artemis-configuration.xsd"));
             } catch (SAXException e) {
-                throw new IllegalStateException("the installation is not complete: Artemis' schema", e);
+                throw new IllegalStateException(
+                        "the installation is incomplete: failed to load Artemis' configuration schema", e);
             }
         }
     }
@@ -79,7 +80,7 @@ final class SchemaCheck {
         var words = CODE.matcher(found.getValue()).replaceFirst("");
         var name = "<" + element.getTagName() + ">";
         if (!CORE.equals(element.getNamespaceURI())) {
-            return new Fault(element, name + " has no meaning without xmlns=\"" + CORE + "\"");
+            return new Fault(element, name + " is not recognized without xmlns=\"" + CORE + "\"");
         }
         var unexpected = UNEXPECTED.matcher(words);
         if (!unexpected.matches()) {
@@ -108,7 +109,8 @@ final class SchemaCheck {
                 .max()
                 .orElse(0);
         return longest < ALIKE_MIN
-                ? "what Artemis documents for <" + element.getParentNode().getNodeName() + ">, each once"
+                ? "the elements that Artemis documents for <"
+                        + element.getParentNode().getNodeName() + ">, each at most once"
                 : names.stream()
                         .filter(name -> alike(name, element.getTagName()) == longest)
                         .collect(Collectors.joining(", "));

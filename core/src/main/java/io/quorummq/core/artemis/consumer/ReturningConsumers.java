@@ -232,7 +232,7 @@ public final class ReturningConsumers
         try {
             consumer.close(false);
         } catch (Exception e) {
-            LOG.warn("Consumer {} of deleted queue {} could not be closed", consumer.getID(), queue, e);
+            LOG.warn("Failed to close consumer {} of deleted queue {}", consumer.getID(), queue, e);
         }
         synchronized (this) {
             var left = credits == null ? -1 : credits.get();

@@ -52,7 +52,8 @@ public final class UnreadableMessages implements SetAside, ActiveMQServerMessage
                 return; // the consumer has gone, and gave it back
             }
             LOG.warn(
-                    "Queue {}: message {} cannot be converted for a consumer, and is set aside: {}",
+                    "Queue {}: message {} cannot be converted for a consumer and will be dead-lettered"
+                            + " or left for other consumers: {}",
                     queue.getName(),
                     id,
                     reason.toString());
@@ -63,7 +64,7 @@ public final class UnreadableMessages implements SetAside, ActiveMQServerMessage
                 queue.cancel(ref, clock.millis());
             }
         } catch (Exception e) {
-            LOG.error("Queue {}: message {} cannot be set aside", queue.getName(), id, e);
+            LOG.error("Queue {}: failed to remove unconvertible message {} from its consumer", queue.getName(), id, e);
         } finally {
             refusals.hold(false);
             queue.resetAllIterators(); // back to what was refused meanwhile
@@ -82,7 +83,11 @@ public final class UnreadableMessages implements SetAside, ActiveMQServerMessage
                     ? letters.move(gate, ref, target.get(), "cannot be converted", true)
                     : queue.sendToDeadLetterAddress(null, ref);
         } catch (Exception e) {
-            LOG.warn("Queue {}: message {} stays, because it cannot be moved", queue.getName(), ref.getMessageID(), e);
+            LOG.warn(
+                    "Queue {}: failed to dead-letter message {}; it stays in the queue",
+                    queue.getName(),
+                    ref.getMessageID(),
+                    e);
             return false;
         }
     }

@@ -65,7 +65,8 @@ public final class DeadLetters {
             throws Exception {
         if (server.getPostOffice().lookupBindingsForAddress(target) == null) {
             LOG.warn(
-                    "Queue {}: message {} stays, because its dead-letter queue {} is gone",
+                    "Queue {}: message {} was not dead-lettered because dead-letter queue {} does not"
+                            + " exist; it stays in the queue",
                     from.getName(),
                     ref.getMessageID(),
                     target);
@@ -73,7 +74,8 @@ public final class DeadLetters {
         }
         if (server.getPagingManager().getPageStore(target) instanceof EnginePagingStore pages && pages.drops()) {
             LOG.warn(
-                    "Queue {}: message {} stays, because {} is full and would drop it",
+                    "Queue {}: message {} was not dead-lettered because {} is full and would drop it;"
+                            + " it stays in the queue",
                     from.getName(),
                     ref.getMessageID(),
                     target);
@@ -106,7 +108,8 @@ public final class DeadLetters {
         if (status != RoutingStatus.OK) {
             tx.rollback();
             LOG.warn(
-                    "Queue {}: message {} stays, because {} does not take it: {}",
+                    "Queue {}: message {} was not dead-lettered because {} did not accept it ({}); it"
+                            + " stays in the queue",
                     from.getName(),
                     ref.getMessageID(),
                     target,

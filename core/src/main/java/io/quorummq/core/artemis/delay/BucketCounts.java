@@ -125,7 +125,11 @@ final class BucketCounts {
         } else if (!isQuiet || there == index.messages(bucket)) {
             doubtful.remove(bucket);
         } else if (Long.valueOf(there).equals(doubtful.put(bucket, there))) {
-            LOG.info("Bucket {} is counted again: {} messages, not {}", bucket.name(), there, index.messages(bucket));
+            LOG.info(
+                    "Recounting delay bucket {}: it holds {} messages, but the index has {}",
+                    bucket.name(),
+                    there,
+                    index.messages(bucket));
             doubtful.put(bucket, -there);
             countAgain(queue);
         }

@@ -82,6 +82,6 @@ public final class BucketQueue extends QueueImpl {
     @Override
     public void addConsumer(Consumer consumer) throws ActiveMQException {
         throw new ActiveMQIllegalStateException(
-                "queue " + getName() + " holds delayed messages of other queues and has no consumers");
+                "queue " + getName() + " holds delayed messages of other queues and cannot have consumers");
     }
 }

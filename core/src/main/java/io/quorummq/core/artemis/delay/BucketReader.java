@@ -63,7 +63,7 @@ final class BucketReader implements AutoCloseable {
             ahead = atEnd ? null : readOn();
             return messages;
         } catch (ExecutionException | TimeoutException e) {
-            throw new IllegalStateException(queue.getName() + " cannot be read", e);
+            throw new IllegalStateException("failed to read delay bucket " + queue.getName(), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new StoreEnded(e);
@@ -117,7 +117,12 @@ final class BucketReader implements AutoCloseable {
             var ticket = Ticket.of(ref.getMessage()).orElseThrow();
             return Optional.of(new Waiting(queue, ref, ticket, planner.wake(ticket, ref.getMessage())));
         } catch (RuntimeException e) {
-            LOG.error("Message {} in {} is none that the delay scheduler put there; it stays", ref, queue.getName(), e);
+            LOG.error(
+                    "Skipping message {} in delay bucket {} because it has no valid delay information; it"
+                            + " stays in the bucket",
+                    ref,
+                    queue.getName(),
+                    e);
             return Optional.empty();
         }
     }
@@ -145,7 +150,7 @@ final class BucketReader implements AutoCloseable {
         try {
             onReadingThread(pages::close);
         } catch (StoreEnded e) {
-            LOG.debug("{} is closed already", queue.getName(), e);
+            LOG.debug("Delay bucket {} is already closed", queue.getName(), e);
         }
     }
 }

@@ -74,7 +74,7 @@ public final class Buckets {
             opened(made);
             return made;
         }
-        throw new IllegalStateException("the queue " + name + " is not the bucket that it should be");
+        throw new IllegalStateException("queue " + name + " is expected to be a delay bucket, but is not");
     }
 
     /** Every bucket of an engine that has been loaded. */

@@ -64,7 +64,7 @@ public final class DelayEngine implements EnginePart {
             scheduler.start(
                     buckets.open(), () -> prepared.stream().anyMatch(xid -> transactions.getTransaction(xid) != null));
         } catch (Exception e) {
-            throw new IllegalStateException("the buckets of delayed messages cannot be opened", e);
+            throw new IllegalStateException("failed to open the buckets of delayed messages", e);
         }
     }
 

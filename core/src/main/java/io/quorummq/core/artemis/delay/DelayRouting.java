@@ -78,7 +78,10 @@ final class DelayRouting implements ActiveMQServerMessagePlugin {
                 place(message, context);
             }
         } catch (Exception e) {
-            LOG.error("Message {} waits in memory, because it cannot be put elsewhere", message.getMessageID(), e);
+            LOG.error(
+                    "Failed to route delayed message {} to a delay bucket; it will be held in memory instead",
+                    message.getMessageID(),
+                    e);
         }
     }
 

@@ -155,7 +155,7 @@ final class DelayScheduler implements AutoCloseable {
                 next = thread.schedule(this::run, delayMillis, TimeUnit.MILLISECONDS);
             }
         } catch (RejectedExecutionException closing) {
-            LOG.debug("No further work: the delay scheduler is being closed");
+            LOG.debug("Not scheduling another round because the delay scheduler is closing");
         }
     }
 
@@ -165,13 +165,13 @@ final class DelayScheduler implements AutoCloseable {
         try {
             pause = work();
         } catch (StoreEnded e) {
-            LOG.debug("Delayed messages are not moved any more", e);
+            LOG.debug("Stopping the delay scheduler because the store has failed or was closed", e);
             ended = true;
         } catch (RuntimeException | Error e) {
             if (ended) {
-                LOG.debug("The pages are closed", e);
+                LOG.debug("Ignoring a failure of the delay scheduler during shutdown", e);
             } else {
-                LOG.error("The delay scheduler begins anew", e);
+                LOG.error("The delay scheduler failed; it will reset its state and continue", e);
                 beginAnew();
             }
         }
@@ -242,7 +242,7 @@ final class DelayScheduler implements AutoCloseable {
         try {
             return buckets.get(bucket);
         } catch (Exception e) {
-            throw new IllegalStateException("bucket " + bucket.name() + " is gone", e);
+            throw new IllegalStateException("failed to open delay bucket " + bucket.name(), e);
         }
     }
 
@@ -325,7 +325,7 @@ final class DelayScheduler implements AutoCloseable {
             if (thread.awaitTermination(CLOSE_SECONDS_MAX, TimeUnit.SECONDS)) {
                 end(); // it may have stopped between two steps of a search that somebody waits for
             } else {
-                LOG.warn("The delay scheduler has not stopped within {} s", CLOSE_SECONDS_MAX);
+                LOG.warn("The delay scheduler did not stop within {} s", CLOSE_SECONDS_MAX);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

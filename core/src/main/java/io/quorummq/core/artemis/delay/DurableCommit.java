@@ -47,7 +47,7 @@ final class DurableCommit implements AutoCloseable {
 
     /** Has nobody wait any longer; whether it is durable is unknown. */
     void giveUp() {
-        durable.completeExceptionally(new IllegalStateException("the broker is being closed"));
+        durable.completeExceptionally(new IllegalStateException("the broker is shutting down"));
     }
 
     /** Nothing more can be stored by this engine; what was handed over last may be durable or not. */

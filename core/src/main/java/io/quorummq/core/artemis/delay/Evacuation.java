@@ -46,7 +46,11 @@ final class Evacuation implements Job {
         } catch (StoreEnded e) {
             throw e;
         } catch (Exception e) {
-            LOG.error("Queue {}: {} messages wait in memory, they cannot be moved", queue.getName(), batch.size(), e);
+            LOG.error(
+                    "Queue {}: failed to move {} delayed messages to delay buckets; they will stay in memory",
+                    queue.getName(),
+                    batch.size(),
+                    e);
             batch.forEach(later::keep);
             return false;
         }

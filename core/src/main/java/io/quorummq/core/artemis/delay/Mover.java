@@ -76,7 +76,7 @@ final class Mover {
         } catch (StoreEnded e) {
             throw e;
         } catch (Exception e) {
-            LOG.debug("{} messages cannot be moved together, so each alone", batch.size(), e);
+            LOG.debug("Failed to move {} delayed messages as a batch; moving them one at a time", batch.size(), e);
         }
         return moveEach(batch);
     }
@@ -105,7 +105,8 @@ final class Mover {
         if (reason != null) {
             var first = stuck.get(0);
             LOG.error(
-                    "{} messages, the first one {}, due at {}, cannot be moved out of {}; they are tried again",
+                    "Failed to move {} delayed messages (the first has id {} and is due at {}) out of"
+                            + " {}; will retry",
                     stuck.size(),
                     first.ticket().firstId(),
                     first.ticket().due(),
@@ -130,7 +131,7 @@ final class Mover {
         } catch (RuntimeException e) {
             throw e;
         } catch (Exception e) {
-            throw new IllegalStateException("delayed messages of queue " + queueId + " cannot be deleted", e);
+            throw new IllegalStateException("failed to delete delayed messages of queue " + queueId, e);
         }
     }
 

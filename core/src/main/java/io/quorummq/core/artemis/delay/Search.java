@@ -94,7 +94,7 @@ final class Search implements Job {
     @Override
     public void close() {
         closeReader();
-        found.completeExceptionally(new IllegalStateException("the broker is being closed"));
+        found.completeExceptionally(new IllegalStateException("the broker is shutting down"));
     }
 
     private void closeReader() {

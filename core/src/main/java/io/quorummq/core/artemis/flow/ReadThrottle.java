@@ -165,8 +165,9 @@ final class ReadThrottle extends ChannelDuplexHandler {
             memory.endTurn();
         }
         if (bytes > memory.frameBytesMax()) {
-            close("it sends a frame of more than " + memory.frameBytesMax() + " bytes, which is too large for the heap."
-                    + " Increase the heap, or send large messages with the core protocol or AMQP, which stream them");
+            close("the client is sending a frame of more than " + memory.frameBytesMax()
+                    + " bytes, which is too large for the heap. Increase the heap, or send large messages with"
+                    + " the core protocol or AMQP, which stream them");
         }
     }
 
@@ -203,8 +204,8 @@ final class ReadThrottle extends ChannelDuplexHandler {
         if (hasTurn && isPaused) {
             progressNanos = nanoTicker.getAsLong();
         } else if (hasTurn && nanoTicker.getAsLong() - progressNanos > STALL_MAX.toNanos()) {
-            close("it has sent nothing for " + STALL_MAX.toSeconds() + " s in the middle of a large frame, and the"
-                    + " memory for incoming messages is full");
+            close("the client has sent nothing for " + STALL_MAX.toSeconds()
+                    + " s in the middle of a large frame, and the memory for incoming messages is full");
         }
         update();
         isCheckScheduled = false;

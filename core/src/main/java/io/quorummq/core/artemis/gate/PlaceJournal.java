@@ -51,7 +51,12 @@ public final class PlaceJournal {
         try {
             storeDue(ref);
         } catch (Exception e) {
-            LOG.warn("Queue {}: the next leader may deliver message {} later", queue.getName(), ref.getMessageID(), e);
+            LOG.warn(
+                    "Queue {}: failed to store the position of delayed message {}; after a failover it may be"
+                            + " delivered later",
+                    queue.getName(),
+                    ref.getMessageID(),
+                    e);
         }
     }
 

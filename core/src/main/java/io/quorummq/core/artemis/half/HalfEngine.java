@@ -112,7 +112,7 @@ public final class HalfEngine implements EnginePart, ActiveMQServerQueuePlugin {
         try {
             server.getStorageManager().deleteMapRecord(half.id, false);
         } catch (Exception e) {
-            LOG.warn("Half message {} of a deleted queue stays until the next start", half.id, e);
+            LOG.warn("Failed to delete half message {} of a deleted queue; will retry at the next start", half.id, e);
         }
     }
 
@@ -136,7 +136,7 @@ public final class HalfEngine implements EnginePart, ActiveMQServerQueuePlugin {
                 queue.look();
             } catch (RuntimeException e) {
                 if (server.isStarted()) {
-                    LOG.warn("Half messages are asked about later", e);
+                    LOG.warn("Failed to run check-backs for half messages; will retry", e);
                 }
             }
         }

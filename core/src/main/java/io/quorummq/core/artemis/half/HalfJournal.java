@@ -93,7 +93,8 @@ record HalfJournal(StorageManager storage) {
     private static void requireVersion(ActiveMQBuffer buffer) {
         var version = buffer.readByte();
         if (version != VERSION) {
-            throw new IllegalStateException("a half message of version " + version + "; this broker knows " + VERSION);
+            throw new IllegalStateException(
+                    "unsupported half message record version " + version + "; this broker supports version " + VERSION);
         }
     }
 

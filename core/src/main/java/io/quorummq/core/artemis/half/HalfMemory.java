@@ -25,7 +25,7 @@ final class HalfMemory {
             throw CmqError.TOO_MANY_INACTIVE.because(
                     "bytes of half messages",
                     own,
-                    bytesMax / TENANTS_TO_FILL + " for a tenant, and " + bytesMax + " for all");
+                    bytesMax / TENANTS_TO_FILL + " per tenant and " + bytesMax + " in total");
         }
     }
 

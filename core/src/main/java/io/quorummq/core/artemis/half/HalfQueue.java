@@ -156,7 +156,9 @@ final class HalfQueue implements HalfMessages {
         var half = byId.get(id.value());
         if (half != null && !half.sender.is(account) && !managers.test(account)) {
             throw CmqError.NO_PERMISSION.because(
-                    "msgId", id, "a half message that this SecretId sent, or any with the permission manage");
+                    "msgId",
+                    id,
+                    "a half message sent by this SecretId, or any half message if it has the manage" + " permission");
         }
         if (half != null && half.decision == null) {
             return decide(half, commits).thenAccept(committed -> {});
@@ -174,13 +176,15 @@ final class HalfQueue implements HalfMessages {
             throw undecidable(JmsHalves.ID, name.key());
         }
         if (half.decision != null) {
-            throw CmqError.OPERATION_NOT_ALLOWED.because(JmsHalves.ID, name.key(), "one that is not being decided");
+            throw CmqError.OPERATION_NOT_ALLOWED.because(
+                    JmsHalves.ID, name.key(), "a half message that is not already being committed or rolled back");
         }
         return decide(half, commits);
     }
 
     private static CmqException undecidable(String parameter, Object value) {
-        return CmqError.MESSAGE_ID_INVALID.because(parameter, value, "a half message that is not decided yet");
+        return CmqError.MESSAGE_ID_INVALID.because(
+                parameter, value, "a half message that has not been committed or rolled back yet");
     }
 
     private CompletableFuture<Boolean> decide(HalfMessage half, boolean commits) {
@@ -189,7 +193,8 @@ final class HalfQueue implements HalfMessages {
         } catch (CmqException refused) {
             // its sender has answered, and that of TCP hears no refusal: it must not be rolled back for its silence
             checkBacks.forgive(half);
-            Unattended.logFailure(write(half, tx -> journal.asked(tx, half)), "questions about " + half.id);
+            Unattended.logFailure(
+                    write(half, tx -> journal.asked(tx, half)), "check-back reset for half message " + half.id);
             throw refused;
         }
     }
@@ -304,7 +309,8 @@ final class HalfQueue implements HalfMessages {
         var givenUp = checkBacks.givenUp(AT_A_LOOK_MAX, clock.millis());
         if (!givenUp.isEmpty()) {
             LOG.warn(
-                    "Queue {}: {} half messages are rolled back, since their senders did not answer; the first is {} of {}",
+                    "Queue {}: rolling back {} half messages because their producers did not respond"
+                            + " to check-backs; the first is message {} from {}",
                     queue.getName(),
                     givenUp.size(),
                     givenUp.get(0).id,
@@ -355,11 +361,11 @@ final class HalfQueue implements HalfMessages {
                                 false);
             }
         });
-        Unattended.logFailure(asked, "questions to " + replies.getName());
+        Unattended.logFailure(asked, "check-backs to " + replies.getName());
     }
 
     private void rollBack(HalfMessage half) {
-        Unattended.logFailure(decide(half, false), "roll-back of half message " + half.id);
+        Unattended.logFailure(decide(half, false), "rollback of half message " + half.id);
     }
 
     /** The queue is gone. */
@@ -394,7 +400,7 @@ final class HalfQueue implements HalfMessages {
         } catch (RuntimeException e) {
             throw e;
         } catch (Exception e) {
-            throw new IllegalStateException("half messages of queue " + queue.getName() + " cannot be written", e);
+            throw new IllegalStateException("failed to write half messages of queue " + queue.getName(), e);
         }
     }
 }

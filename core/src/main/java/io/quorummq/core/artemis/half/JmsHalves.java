@@ -55,7 +55,7 @@ public final class JmsHalves {
         var step = String.valueOf(message.getObjectProperty(STEP));
         if (isInTransaction || message.isLargeMessage()) {
             throw CmqError.OPERATION_NOT_ALLOWED.because(
-                    STEP, step, "in a session without transactions, with a message that is not sent in parts");
+                    STEP, step, "only in a non-transacted session, and not for a large (streamed) message");
         }
         var key = Objects.toString(message.getObjectProperty(ID), "");
         if (key.isEmpty() || key.length() > ID_LENGTH_MAX) {

@@ -67,13 +67,14 @@ public final class GivenBack implements IOCompletion {
         done();
         try {
             if (!ended.await(STORE_SECONDS_MAX, TimeUnit.SECONDS)) {
-                failure = "no answer within " + STORE_SECONDS_MAX + " s";
+                failure = "the write did not complete within " + STORE_SECONDS_MAX + " s";
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
         if (failure != null) {
-            LOG.warn("Counts of messages that were rolled back may be lost: {}", failure);
+            LOG.warn(
+                    "Failed to store the delivery counts of rolled-back messages; the counts may be lost: {}", failure);
         }
     }
 }

@@ -89,7 +89,7 @@ public final class LeaseJournal {
 
     private static void complainIfMissing(long recordId, boolean found) {
         if (!found) {
-            LOG.warn("Lease record {} was not in the journal when it was updated", recordId);
+            LOG.warn("Failed to update lease record {}: it is not in the journal", recordId);
         }
     }
 
@@ -131,7 +131,7 @@ public final class LeaseJournal {
             var version = buffer.readByte();
             if (version != VERSION) {
                 throw new IllegalStateException(
-                        "a lease record of version " + version + "; this broker knows " + VERSION);
+                        "unsupported lease record version " + version + "; this broker supports version " + VERSION);
             }
             return new Stored(
                     buffer.readLong(),

@@ -205,7 +205,10 @@ public final class Leases {
             deleteRecord(orphan.recordId());
         }
         if (!orphans.isEmpty()) {
-            LOG.info("Queue {}: dropped {} lease records whose messages are gone", queue.getName(), orphans.size());
+            LOG.info(
+                    "Queue {}: deleted {} lease records whose messages no longer exist",
+                    queue.getName(),
+                    orphans.size());
         }
     }
 
@@ -221,7 +224,7 @@ public final class Leases {
         try {
             server.getStorageManager().deleteMapRecord(recordId, false);
         } catch (Exception e) {
-            LOG.warn("Queue {}: lease record {} could not be deleted", queue.getName(), recordId, e);
+            LOG.warn("Queue {}: failed to delete lease record {}", queue.getName(), recordId, e);
         }
     }
 }

@@ -145,7 +145,8 @@ public final class OpenTransaction extends TransactionOperationAbstract {
             }
         } catch (Exception e) {
             LOG.warn(
-                    "Failed to roll back a transaction that exceeded a limit. It is rolled back when its client ends it",
+                    "Failed to roll back a transaction that exceeded a limit. It will be rolled back"
+                            + " when its client ends it",
                     e);
         }
     }

@@ -113,7 +113,7 @@ public final class QueueLimit implements ActiveMQServerAddressPlugin, ActiveMQSe
     /** Rejects, with the given error of the CMQ API, one more queue or subscription on this address if it does not fit. */
     public void requireRoomAt(SimpleString address, CmqError error) {
         try {
-            admit(address, isUnbound(address) ? 0 : 1, "a request of the CMQ API");
+            admit(address, isUnbound(address) ? 0 : 1, "a CMQ API request");
         } catch (ActiveMQException rejected) {
             // callers retry an internal error, and the alarm clears by itself
             throw (alarm.isRaised() ? CmqError.INTERNAL_ERROR : error).explained(String.valueOf(rejected.getMessage()));

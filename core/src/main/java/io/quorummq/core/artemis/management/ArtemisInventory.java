@@ -50,7 +50,7 @@ record ArtemisInventory(ActiveMQServer server, EngineContext context, TopicBroke
         try {
             return Optional.of(figuresOf(queue));
         } catch (RuntimeException e) {
-            LOG.debug("Queue {} was not counted; it may just have been deleted", queue.getName(), e);
+            LOG.debug("Failed to collect statistics for queue {}; it may just have been deleted", queue.getName(), e);
             return Optional.empty();
         }
     }

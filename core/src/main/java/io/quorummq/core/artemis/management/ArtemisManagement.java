@@ -59,7 +59,8 @@ record ArtemisManagement(
         var move = own().stream()
                 .filter(any -> any.progress().id().equals(moveId) && operator.reaches(any.address()))
                 .findAny()
-                .orElseThrow(() -> CmqError.PARAMETERS_ERROR.because("moveId", moveId, "one that DescribeMoves lists"));
+                .orElseThrow(
+                        () -> CmqError.PARAMETERS_ERROR.because("moveId", moveId, "a move id listed by DescribeMoves"));
         operator.require("moveId", moveId, Permission.RECEIVE, move.address());
         return move.cancel();
     }

@@ -96,9 +96,7 @@ final class DeadLetterCensus {
                 .handle((count, failure) -> {
                     if (count == null) {
                         LOG.warn(
-                                "Queue {}: its dead letters were not counted: {}",
-                                queue.getName(),
-                                String.valueOf(failure));
+                                "Queue {}: failed to count dead letters: {}", queue.getName(), String.valueOf(failure));
                         return false;
                     }
                     var now = nanoTime.getAsLong();

@@ -52,7 +52,9 @@ record Declarations(ActiveMQServer server, Operator operator) {
                 return false;
             }
             throw CmqError.QUEUE_EXISTS.because(
-                    "queueName", name, "another name, since something else at " + bound.getAddress() + " has this");
+                    "queueName",
+                    name,
+                    "a different name, because this one is already in use at address " + bound.getAddress());
         }
         var queue = QueueAddress.queue(name)
                 .setAddress(address)
@@ -89,7 +91,7 @@ record Declarations(ActiveMQServer server, Operator operator) {
             throw CmqError.PARAMETERS_ERROR.because(
                     parameter,
                     text,
-                    "up to " + NAME_LENGTH_MAX + " characters without ::, and no name of the broker's own");
+                    "up to " + NAME_LENGTH_MAX + " characters, without :: and not a name reserved by the broker");
         }
         return name;
     }

@@ -44,7 +44,7 @@ public final class MessageSelector implements Predicate<MessageReference> {
             return Optional.ofNullable(
                     FilterImpl.createFilter(SelectorTranslator.convertToActiveMQFilterString(Selectors.quoted(text))));
         } catch (ActiveMQException invalid) {
-            throw CmqError.PARAMETERS_ERROR.because(parameter, text, "a selector as in JMS, such as region = 'north'");
+            throw CmqError.PARAMETERS_ERROR.because(parameter, text, "a JMS selector, such as region = 'north'");
         }
     }
 

@@ -56,7 +56,7 @@ final class MoveBatch {
             case REDRIVE ->
                 MessageMapper.deadLetter(ref.getMessage())
                         .map(cause -> direct(ref, cause.sourceQueue()))
-                        .orElse("it is no dead letter, so it needs a target");
+                        .orElse("the message is not a dead letter, so a target queue is required");
         };
         if (refusal.isEmpty()) {
             refs.add(ref);
@@ -75,7 +75,7 @@ final class MoveBatch {
                 || !operator.reaches(target.getAddress())
                 || (target.isInternalQueue() && !InternalQueues.PUSH.include(target.getName()))
                 || InternalQueues.DELAY.include(target.getName())) {
-            return "there is no queue " + OneLine.of(name, 200);
+            return "queue " + OneLine.of(name, 200) + " does not exist";
         }
         targets.put(ref.getMessageID(), target);
         var refusal = refusals.computeIfAbsent(

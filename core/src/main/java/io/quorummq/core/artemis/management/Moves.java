@@ -30,7 +30,8 @@ final class Moves {
                 .filter(other -> other.progress().state() != Move.State.RUNNING)
                 .toList();
         if (own.size() - ended.size() >= most) {
-            throw CmqError.PARAMETERS_ERROR.because("running moves", most, "fewer; wait for one, or cancel it");
+            throw CmqError.PARAMETERS_ERROR.because(
+                    "running moves", most, "fewer moves; wait for one to finish or cancel one");
         }
         ended.stream().skip(ENDED_MAX).forEach(own::remove);
         own.addFirst(move);

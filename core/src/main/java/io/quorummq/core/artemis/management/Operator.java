@@ -62,7 +62,7 @@ record Operator(
     void require(String parameter, String value, Permission permission, SimpleString address) {
         lacking(permission, address).ifPresent(missing -> {
             throw CmqError.NO_PERMISSION.because(
-                    parameter, value, "those on which a role of this SecretId has the permission " + missing);
+                    parameter, value, "names on which a role of this SecretId has the permission " + missing);
         });
     }
 

@@ -76,7 +76,7 @@ final class RunningMove {
                 && operator.queue("targetQueue", request.target(), Permission.SEND)
                         .getID()
                         .equals(queue.getID())) {
-            throw CmqError.PARAMETERS_ERROR.because("targetQueue", request.target(), "another queue than queueName");
+            throw CmqError.PARAMETERS_ERROR.because("targetQueue", request.target(), "a queue other than queueName");
         }
         return queue;
     }
@@ -177,7 +177,7 @@ final class RunningMove {
             problem = refusal.message();
         } else {
             LOG.warn("Move {} failed", id, cause);
-            problem = "the leader's log says why; each message is in one of the two queues";
+            problem = "see the leader's log for the cause; each message is in one of the two queues";
         }
         end(State.FAILED);
     }

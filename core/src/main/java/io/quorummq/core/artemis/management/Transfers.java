@@ -163,7 +163,7 @@ record Transfers(ActiveMQServer server, Room room, InstantSource clock) {
         }
         if (context.getQueueCount() == 0) {
             throw CmqError.PARAMETERS_ERROR.because(
-                    "queueName", target.getName(), "a queue that takes messages; this one is disabled");
+                    "queueName", target.getName(), "an enabled queue; this one is disabled");
         }
     }
 

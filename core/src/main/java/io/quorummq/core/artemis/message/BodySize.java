@@ -85,7 +85,8 @@ public final class BodySize implements ActiveMQServerMessagePlugin {
         if (ref.getProtocolData(Named.class) == null) {
             ref.setProtocolData(Named.class, Named.IN_LOG);
             LOG.warn(
-                    "Queue {}: message {} of {} bytes is not given to {}, who get at most {}",
+                    "Queue {}: message {} ({} bytes) is too large for {}, whose limit is {} bytes; it"
+                            + " stays in the queue",
                     ref.getQueue().getName(),
                     ref.getMessageID(),
                     bytes,

@@ -120,7 +120,7 @@ final class ClientSessions {
             if (!mayTakeOver && previous.isInUse()) {
                 throw new PacketRejectedException(
                         MQTTReasonCodes.CLIENT_IDENTIFIER_NOT_VALID,
-                        describe(session) + " is connected, and the acceptor has allowLinkStealing=false");
+                        describe(session) + " is already connected, and the acceptor has allowLinkStealing=false");
             }
             previous.takeOver();
         }

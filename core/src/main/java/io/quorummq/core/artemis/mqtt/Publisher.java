@@ -54,8 +54,7 @@ final class Publisher {
         if (artemis.isMqtt5() && MQTTUtil.calculateMessageSize(packet) > protocol.getMaximumPacketSize()) {
             throw new PacketRejectedException(
                     MQTTReasonCodes.PACKET_TOO_LARGE,
-                    "the packet is larger than maximumPacketSize=" + protocol.getMaximumPacketSize()
-                            + " of the acceptor");
+                    "the packet is larger than the acceptor's maximumPacketSize=" + protocol.getMaximumPacketSize());
         }
         if (!hasProducer) {
             hasProducer = true;

@@ -32,7 +32,10 @@ record WillPublisher(
             }
             retained.update(message, null);
         } catch (Exception e) {
-            refusals.add(owner, null, () -> "its will to " + message.getAddress() + " is discarded: " + e.getMessage());
+            refusals.add(
+                    owner,
+                    null,
+                    () -> "discarding the will message to " + message.getAddress() + ": " + e.getMessage());
         }
     }
 

@@ -71,8 +71,9 @@ final class DeadPushes {
             return;
         }
         LOG.warn(
-                "Topic {}, queue {}: {} messages that no endpoint took are lost, the last one {}; a dead-letter queue of the"
-                        + " subscription would keep them",
+                "Topic {}, queue {}: discarded {} messages that could not be pushed to the endpoint"
+                        + " (last reason: {}). Configure a dead-letter queue for the subscription to keep such"
+                        + " messages",
                 queue.getAddress(),
                 queue.getName(),
                 lost,

@@ -72,7 +72,9 @@ public final class PushQueues implements EnginePart, ActiveMQServerQueuePlugin {
 
     private void scan() {
         open.values().removeIf(LeasedPushes::isClosed);
-        open.values().forEach(queue -> Unattended.logFailure(queue.giveUpOldest(), "looking for old messages"));
+        open.values()
+                .forEach(queue ->
+                        Unattended.logFailure(queue.giveUpOldest(), "discarding old messages from a push queue"));
     }
 
     @Override

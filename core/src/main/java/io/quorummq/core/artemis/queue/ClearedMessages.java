@@ -120,7 +120,11 @@ final class ClearedMessages {
             try {
                 storage.deleteCursorAcknowledge(record);
             } catch (Exception e) {
-                LOG.warn("Queue {}: record {} of a cleared message could not be deleted", queue.getName(), record, e);
+                LOG.warn(
+                        "Queue {}: failed to delete journal record {} of a cleared message",
+                        queue.getName(),
+                        record,
+                        e);
             }
         }
     }

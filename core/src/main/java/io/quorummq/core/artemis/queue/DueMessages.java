@@ -96,7 +96,11 @@ public final class DueMessages {
         try {
             journal.storeLast(arrived);
         } catch (Exception e) {
-            LOG.warn("Queue {}: the next leader may deliver delayed messages earlier", queue.getName(), e);
+            LOG.warn(
+                    "Queue {}: failed to store the position of delayed messages that became due. The next"
+                            + " leader may deliver them earlier in the queue order.",
+                    queue.getName(),
+                    e);
         }
         queue.flushOnIntermediate(() -> arrived.forEach(ref -> {
             if (!queue.purge().endIfCleared(ref, false)) { // its old place tells
@@ -121,7 +125,12 @@ public final class DueMessages {
             delays.postpone(queue, ref, due, 0, 0, id.value());
             return true;
         } catch (Exception e) {
-            LOG.error("Queue {}: message {} comes before those on pages", queue.getName(), ref.getMessageID(), e);
+            LOG.error(
+                    "Queue {}: failed to append delayed message {} to the paged backlog. It will be delivered"
+                            + " before the paged messages.",
+                    queue.getName(),
+                    ref.getMessageID(),
+                    e);
             return false;
         }
     }

@@ -74,7 +74,7 @@ public final class EngineContext {
                 return kind.cast(part);
             }
         }
-        throw new IllegalStateException("the engine has no " + kind.getSimpleName());
+        throw new IllegalStateException("the engine has no part of type " + kind.getSimpleName());
     }
 
     RandomGenerator random() {

@@ -57,7 +57,7 @@ final class LeasedDeliveries {
             operation.whenDurable(
                     () -> complete(receive, fitting, deliveries), receive.answer()::completeExceptionally);
         } catch (Throwable e) {
-            LOG.error("Queue {}: a receive failed", queue.getName(), e);
+            LOG.error("Queue {}: failed to lease messages for a receive request", queue.getName(), e);
             release(unleased);
             receive.answer().completeExceptionally(e);
         }
@@ -91,7 +91,11 @@ final class LeasedDeliveries {
         try {
             return Optional.of(reading.read(ref, lease));
         } catch (Throwable e) {
-            LOG.error("Queue {}: message {} cannot be read", queue.getName(), lease.messageId(), e);
+            LOG.error(
+                    "Queue {}: failed to read message {}. It is skipped until its lease ends.",
+                    queue.getName(),
+                    lease.messageId(),
+                    e);
             return Optional.empty();
         }
     }

@@ -161,9 +161,12 @@ final class Purge {
                 queue.decDelivering(ref);
             }
         } catch (ActiveMQShutdownException closing) {
-            LOG.debug("Queue {}: cleared message {} is deleted at the next start", queue.getName(), ref.getMessageID());
+            LOG.debug(
+                    "Queue {}: the broker is shutting down; cleared message {} will be deleted at the next" + " start",
+                    queue.getName(),
+                    ref.getMessageID());
         } catch (Exception e) {
-            LOG.error("Queue {}: cleared message {} could not be deleted", queue.getName(), ref.getMessageID(), e);
+            LOG.error("Queue {}: failed to delete cleared message {}", queue.getName(), ref.getMessageID(), e);
         }
         return true;
     }

@@ -155,7 +155,7 @@ public final class Receiver implements Consumer {
     public void abort() {
         open.forEach(request -> request.answer()
                 .completeExceptionally(new IllegalStateException(
-                        "the engine stopped before the receive of " + queue.getName() + " ended")));
+                        "the engine stopped before the receive request on queue " + queue.getName() + " completed")));
     }
 
     /** Ends every waiting request empty: the queue is being deleted. */
@@ -296,7 +296,7 @@ public final class Receiver implements Consumer {
     }
 
     private void fail(PendingReceive<?> request, Throwable e) {
-        LOG.error("Queue {}: a receive failed", queue.getName(), e);
+        LOG.error("Queue {}: failed to complete a receive request", queue.getName(), e);
         request.answer().completeExceptionally(e);
     }
 
@@ -332,7 +332,10 @@ public final class Receiver implements Consumer {
 
     @Override
     public void failed(Throwable failure) {
-        LOG.error("Queue {}: receiving failed", queue.getName(), failure);
+        LOG.error(
+                "Queue {}: delivery to CMQ receivers failed. All waiting receive requests will fail.",
+                queue.getName(),
+                failure);
         List<PendingReceive<?>> failed;
         synchronized (queue) {
             failed = List.copyOf(waiting);

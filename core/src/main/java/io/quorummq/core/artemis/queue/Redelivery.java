@@ -88,7 +88,7 @@ final class Redelivery {
             return deadLettered(ref, settings);
         } catch (Exception e) {
             LOG.error(
-                    "Queue {}: message {} stays instead of being dead-lettered",
+                    "Queue {}: failed to dead-letter message {}. It stays in the queue.",
                     queue.getName(),
                     ref.getMessageID(),
                     e);
@@ -130,7 +130,7 @@ final class Redelivery {
             }
         } catch (Exception e) {
             LOG.error(
-                    "Queue {}: rejected message {} stays instead of being dead-lettered",
+                    "Queue {}: failed to dead-letter rejected message {}. It stays in the queue.",
                     queue.getName(),
                     ref.getMessageID(),
                     e);
@@ -181,7 +181,8 @@ final class Redelivery {
         if (!deadLetters.canTake(settings())) {
             queue.decDelivering(ref);
             throw new ActiveMQIllegalStateException("queue " + queue.getName()
-                    + " has no dead letters: dead-letter-address of broker.xml is missing for it, or has no queue");
+                    + " has no dead-letter queue: broker.xml sets no dead-letter-address for it, or that address"
+                    + " has no queue");
         }
     }
 
@@ -199,7 +200,8 @@ final class Redelivery {
             return postponed(ref, delayMillis);
         } catch (Exception e) {
             LOG.error(
-                    "Queue {}: message {} waits in memory, because it cannot be put elsewhere",
+                    "Queue {}: failed to move message {} to a delay bucket. It will wait for"
+                            + " redelivery in memory.",
                     queue.getName(),
                     ref.getMessageID(),
                     e);

@@ -31,7 +31,8 @@ final class Ring {
             oldest.setAlreadyAcked();
         } catch (Exception e) {
             LOG.error(
-                    "Queue {}: message {} is in nobody's reach until the next start",
+                    "Queue {}: failed to drop message {} from the full ring queue. The message is"
+                            + " unavailable until the next start.",
                     queue.getName(),
                     oldest.getMessageID(),
                     e);

@@ -57,8 +57,8 @@ final class PageJournal {
 
     private static void requireKnown(byte version) {
         if (version != VERSION) {
-            throw new IllegalStateException(
-                    "a record of a page of version " + version + "; this broker knows " + VERSION);
+            throw new IllegalStateException("a retained-page record has unsupported version " + version
+                    + "; this broker supports version " + VERSION);
         }
     }
 

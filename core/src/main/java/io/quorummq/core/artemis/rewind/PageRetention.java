@@ -360,7 +360,10 @@ final class PageRetention implements PageKeeper {
                 forget(some);
                 store.enableCleanup(); // which begins with one
             } catch (Exception e) {
-                LOG.warn("{}: what was consumed stays on the disk", store.getAddress(), e);
+                LOG.warn(
+                        "Failed to delete retained pages of address {}. Their consumed messages remain on disk.",
+                        store.getAddress(),
+                        e);
             }
         });
     }

@@ -49,8 +49,8 @@ final class RewindDisk {
         if (!givenUp.isEmpty() && !isGivingUp) {
             isGivingUp = true;
             LOG.warn(
-                    "Consumed messages that are kept for a rewind take {} MB of the disk: the oldest are deleted"
-                            + " (rewind-disk-max={}, {} MB free)",
+                    "Consumed messages retained for rewind use {} MB of disk space. Deleting the"
+                            + " oldest of them early (rewind-disk-max={}, {} MB free).",
                     total >> 20,
                     bytesMax,
                     paging.getDiskUsableSpace() >> 20);

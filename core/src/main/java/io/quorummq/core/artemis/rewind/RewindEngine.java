@@ -97,7 +97,7 @@ public final class RewindEngine implements EnginePart, ActiveMQServerQueuePlugin
         try {
             retention.keepFor(time);
         } catch (Exception e) {
-            throw new IllegalStateException("what the queue has consumed cannot be kept", e);
+            throw new IllegalStateException("failed to change the retention of the queue's consumed messages", e);
         }
         if (isLoaded && retention.isOn()) {
             retention.page();
@@ -159,7 +159,7 @@ public final class RewindEngine implements EnginePart, ActiveMQServerQueuePlugin
                 }
             }
         } catch (Exception e) {
-            throw new IllegalStateException("the pages that were kept cannot be read", e);
+            throw new IllegalStateException("failed to load the pages retained for rewind", e);
         }
     }
 
@@ -197,7 +197,11 @@ public final class RewindEngine implements EnginePart, ActiveMQServerQueuePlugin
             retention.maintain(queue.clearing().clearedBelow());
         } catch (Exception e) {
             if (server.isStarted()) {
-                LOG.warn("Queue {}: what was consumed stays on the disk for now", queue.getName(), e);
+                LOG.warn(
+                        "Queue {}: failed to maintain the pages retained for rewind. They remain on disk, and"
+                                + " maintenance will be retried.",
+                        queue.getName(),
+                        e);
             }
         }
     }
@@ -231,7 +235,9 @@ public final class RewindEngine implements EnginePart, ActiveMQServerQueuePlugin
         var retention = retentions.get(queue.getID());
         if (retention == null || !retention.isOn()) {
             throw CmqError.REWIND_OFF.because(
-                    "queueName", queue.getName(), "a queue that keeps messages; while nodes are upgraded none does");
+                    "queueName",
+                    queue.getName(),
+                    "a queue that retains consumed messages; no queue does until all nodes are upgraded");
         }
         return retention;
     }
@@ -265,7 +271,11 @@ public final class RewindEngine implements EnginePart, ActiveMQServerQueuePlugin
             try {
                 retention.forget();
             } catch (Exception e) {
-                LOG.warn("What was kept of queue {} is remembered until the next start", queue.getName(), e);
+                LOG.warn(
+                        "Failed to delete the rewind metadata of deleted queue {}. It will be deleted at the"
+                                + " next start.",
+                        queue.getName(),
+                        e);
             }
         }
     }

@@ -38,7 +38,8 @@ public final class AcceptorSecurity {
     public void applyTo(Configuration configuration, boolean areHashed) {
         if (!configuration.isSecurityEnabled()) {
             throw new CredentialException(
-                    "security-enabled is false: every connection has to log in, remove the setting from broker.xml");
+                    "security-enabled is false, but every connection must authenticate. Remove the"
+                            + " setting from broker.xml");
         }
         // The cache takes a missing password for an empty one: whom SCRAM let in without a password could then be
         // impersonated by anyone with an empty one. It would also keep removed credentials valid.
@@ -66,11 +67,13 @@ public final class AcceptorSecurity {
 
     private static void tellOfHashes(List<String> others) {
         LOG.warn(
-                "Some passwords are known as hashes, which neither sign CMQ requests nor answer SCRAM: AMQP clients are offered"
-                        + " PLAIN alone{}. Give these users new keys by 'quorummq credential set ID --new-key'",
+                "Some passwords are stored only as hashes, which cannot be used to verify CMQ request"
+                        + " signatures or for SCRAM. AMQP clients are offered only PLAIN{}. Give these users new"
+                        + " keys with 'quorummq credential set ID --new-key'",
                 others.isEmpty()
                         ? ""
-                        : ", but for the saslMechanisms of " + String.join(", ", others) + " in broker.xml");
+                        : ", except on the acceptors that set saslMechanisms in broker.xml ("
+                                + String.join(", ", others) + ")");
     }
 
     private String randomPassword() {

@@ -35,7 +35,7 @@ public record CreationRules(ActiveMQServer server, CredentialSecurityManager sec
         if (server.getAddressInfo(address) != null) {
             requireRole(CheckType.CREATE_ADDRESS, address);
         } else if (security.isOnlyExempt(session.getUsername(), CheckType.CREATE_ADDRESS, address)) {
-            throw new ActiveMQAMQPNotFoundException("the temporary queue " + address + " is gone");
+            throw new ActiveMQAMQPNotFoundException("temporary queue " + address + " no longer exists");
         }
     }
 

@@ -64,7 +64,7 @@ final class CredentialScram extends SCRAMServerSASL {
         try {
             return !scram.prepareFinalMessage(clientFinalMessage).isEmpty();
         } catch (ScramException | RuntimeException another) {
-            LOG.trace("It was not this key of {}", user, another);
+            LOG.trace("The SCRAM proof of user {} does not match this key", user, another);
             return false;
         }
     }
@@ -103,7 +103,7 @@ final class CredentialScram extends SCRAMServerSASL {
         }
         return secrets.credentials().find(user).isEmpty()
                 ? "there is no such credential; "
-                : "its password is known as a hash, which only PLAIN can be compared with; ";
+                : "the password is stored as a hash, which only works with PLAIN; ";
     }
 
     @Override

@@ -44,7 +44,7 @@ public final class CredentialScramFactory implements ServerSASLFactory {
             return new CredentialScram(
                     credentials.scramSecrets(), credentials.refusals(), remotingConnection.getRemoteAddress());
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("this Java cannot do " + getMechanism(), e);
+            throw new IllegalStateException("this Java runtime does not support " + getMechanism(), e);
         }
     }
 

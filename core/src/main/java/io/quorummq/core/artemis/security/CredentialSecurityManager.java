@@ -64,7 +64,7 @@ public final class CredentialSecurityManager implements ActiveMQSecurityManager5
             @Nullable RemotingConnection connection,
             @Nullable String securityDomain) {
         if (user == null) {
-            return isInternal(password, connection) ? INTERNAL : refused(null, connection, "it names no user");
+            return isInternal(password, connection) ? INTERNAL : refused(null, connection, "no user name was given");
         }
         var credential = credentials.find(user).orElse(null);
         if (credential == null) {
@@ -74,7 +74,7 @@ public final class CredentialSecurityManager implements ActiveMQSecurityManager5
                 && connection != null
                 && connection.getProtocolName().startsWith("MQTT")) {
             // MQTT client ids, and the queues named after them, share one namespace
-            return refused(user, connection, "MQTT is for the default tenant alone");
+            return refused(user, connection, "MQTT is available only to the default tenant");
         }
         var subject = connection == null ? null : connection.getSubject();
         var login = Login.of(subject);
@@ -83,7 +83,7 @@ public final class CredentialSecurityManager implements ActiveMQSecurityManager5
             return login.credential().equals(credential) ? subject : subjectOf(login.with(credential));
         }
         if (password == null) {
-            return refused(user, connection, "it sent no password");
+            return refused(user, connection, "no password was given");
         }
         var key = keyOf(credential, password);
         return key == null
@@ -179,7 +179,7 @@ public final class CredentialSecurityManager implements ActiveMQSecurityManager5
 
     /** Logs a refusal. */
     public void tell(String secretId, @Nullable String from, String permission, String address) {
-        denials.addOnce(secretId, from, "no role of it has the permission " + permission + " on " + address);
+        denials.addOnce(secretId, from, "the user lacks permission " + permission + " on address " + address);
     }
 
     /** The id by which the client of a connection logged in last. */
@@ -208,7 +208,7 @@ public final class CredentialSecurityManager implements ActiveMQSecurityManager5
     @Override
     public boolean validateUserAndRole(
             @Nullable String user, @Nullable String password, Set<Role> roles, CheckType checkType) {
-        throw new UnsupportedOperationException("Artemis asks authorize in its place");
+        throw new UnsupportedOperationException("not supported; Artemis calls authorize instead");
     }
 
     ScramSecrets scramSecrets() {

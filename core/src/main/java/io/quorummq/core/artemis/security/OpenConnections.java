@@ -38,7 +38,7 @@ public final class OpenConnections {
             }
         }
         if (closed > 0) {
-            LOG.info("{} connections of credential {} closed, which was removed or changed", closed, secretId);
+            LOG.info("Closed {} connections of credential {} because it was removed or changed", closed, secretId);
         }
     }
 

@@ -56,7 +56,7 @@ public final class PasswordCheck {
             mac.init(processKey);
             return mac.doFinal(password.getBytes(UTF_8));
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this Java has no HmacSHA256", e);
+            throw new IllegalStateException("this Java runtime does not support HmacSHA256", e);
         }
     }
 }

@@ -173,7 +173,7 @@ public final class Permissions {
                                 "", stored.getConsumeRoles(), "", "", "", "", "", stored.getBrowseRoles(), "", ""));
             }
         } catch (Exception e) {
-            throw new IllegalStateException("the stored security settings cannot be read", e);
+            throw new IllegalStateException("failed to read the stored security settings", e);
         }
         return settings;
     }

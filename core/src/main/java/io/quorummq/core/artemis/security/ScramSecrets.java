@@ -90,7 +90,7 @@ final class ScramSecrets {
             mac.init(new SecretKeySpec(processKey, mac.getAlgorithm()));
             return mac.doFinal((purpose + '\0' + user).getBytes(UTF_8));
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this Java has no HmacSHA256", e);
+            throw new IllegalStateException("this Java runtime does not support HmacSHA256", e);
         }
     }
 }

@@ -42,7 +42,7 @@ final class ClassicDelays {
         for (var name : REPETITIONS) {
             var value = text(message, name);
             if (!value.isEmpty() && !value.equals("0")) {
-                throw new BadDelay(name, value, "AMQ_SCHEDULED_DELAY alone, as each message is delivered once");
+                throw new BadDelay(name, value, "only AMQ_SCHEDULED_DELAY, because each message is delivered once");
             }
         }
         var delay = text(message, DELAY);

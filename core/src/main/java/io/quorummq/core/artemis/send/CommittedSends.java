@@ -126,7 +126,7 @@ public final class CommittedSends implements ActiveMQServerMessagePlugin {
         }
 
         private static void refuse(Transaction tx, String reason) throws Exception {
-            var text = reason + " after this transaction had sent to it: it is rolled back";
+            var text = reason + " after this transaction had sent to it, so the transaction was rolled back";
             tx.rollback();
             throw tx.getXid() == null
                     ? new ActiveMQException(text, ActiveMQExceptionType.TRANSACTION_ROLLED_BACK)

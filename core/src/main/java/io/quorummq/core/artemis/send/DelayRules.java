@@ -84,7 +84,9 @@ final class DelayRules {
         var latest = clock.millis() + longest.toMillis();
         if (time > latest) {
             throw new BadDelay(
-                    name, time, "up to " + longest.toSeconds() + " seconds from now, which is " + clock.millis());
+                    name,
+                    time,
+                    "up to " + longest.toSeconds() + " seconds after the current time, which is " + clock.millis());
         }
     }
 

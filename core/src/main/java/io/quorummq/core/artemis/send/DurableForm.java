@@ -25,7 +25,8 @@ public final class DurableForm {
         try {
             large.getAppendFile().renameTo(large.getMessageID() + LargeMessageExtension.DURABLE.getExtension());
         } catch (Exception e) {
-            throw new ActiveMQIOErrorException("the body of message " + large.getMessageID() + " cannot be kept", e);
+            throw new ActiveMQIOErrorException(
+                    "failed to store the body of large message " + large.getMessageID() + " durably", e);
         }
     }
 }

@@ -52,7 +52,7 @@ public final class FederatedMessages implements ActiveMQServerFederationPlugin, 
         } catch (InterruptedException | ExecutionException | TimeoutException e) {
             end();
             throw new ActiveMQException(
-                    "a message that another broker has for " + message.getAddress() + " was not stored",
+                    "failed to store a federated message for address " + message.getAddress(),
                     e,
                     ActiveMQExceptionType.IO_ERROR);
         }

@@ -60,7 +60,7 @@ public final class Room {
             throw CmqError.TOO_MANY_MESSAGES.because(
                     "bytes at address " + pages.getAddress(),
                     pages.getAddressSize(),
-                    "less than max-size-bytes of broker.xml");
+                    "less than max-size-bytes in broker.xml");
         }
     }
 

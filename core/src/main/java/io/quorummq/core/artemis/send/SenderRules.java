@@ -88,7 +88,7 @@ public final class SenderRules implements ActiveMQServerMessagePlugin {
         var internal = InternalQueues.of(
                 CompositeAddress.isFullyQualified(address) ? CompositeAddress.extractQueueName(address) : address);
         if (internal.isPresent()) {
-            throw new Refusal("address " + address + " is the broker's own, for "
+            throw new Refusal("address " + address + " is reserved for the broker, which uses it for "
                     + internal.get().content());
         }
         var offset = OffsetClock.offsetMillis(clock);
@@ -138,7 +138,7 @@ public final class SenderRules implements ActiveMQServerMessagePlugin {
         var paging = server.getPagingManager();
         if (paging.isDiskFull()) {
             throw new Refusal("the disk is full: " + paging.getDiskUsableSpace() + " bytes are free, fewer than "
-                    + DiskLimit.of(server.getConfiguration()).description() + "; message to " + address + " refused");
+                    + DiskLimit.of(server.getConfiguration()).description() + "; message to " + address + " rejected");
         }
     }
 

@@ -360,7 +360,7 @@ public final class TenantSession extends ServerSessionImpl {
                                 requestProducerCredits(address, credits);
                                 return credits;
                             }),
-                            "credit for " + address));
+                            "granting producer credit for address " + address));
         }
     }
 
@@ -529,7 +529,7 @@ public final class TenantSession extends ServerSessionImpl {
     public void close(boolean failed, boolean force) {
         if (force && !isClosed()) {
             getSessionContext()
-                    .onError(ActiveMQExceptionType.OBJECT_CLOSED.getCode(), "the session was closed by force");
+                    .onError(ActiveMQExceptionType.OBJECT_CLOSED.getCode(), "the session was forcibly closed");
             getSessionContext().reset();
         }
         super.close(failed, force);

@@ -27,6 +27,8 @@ public record DiskLimit(long minFreeBytes, int maxUsagePercent) {
 
     /** Names the setting in an error message, after "more than" or "fewer than". */
     public String description() {
-        return minFreeBytes >= 0 ? "min-disk-free of broker.xml" : "max-disk-usage of broker.xml leaves free";
+        return minFreeBytes >= 0
+                ? "min-disk-free in broker.xml"
+                : "the free space that max-disk-usage in broker.xml requires";
     }
 }

@@ -118,7 +118,7 @@ public class EnginePagingStore extends PagingStoreImpl implements PagedSends.Sou
         }
         var credits = super.page(message, tx, queues, paged -> prepare(paged, tx, decorator), useFlowControl);
         if (credits < 0 && InternalQueues.DELAY.include(getAddress())) {
-            throw new ActiveMQIllegalStateException("the pages of " + getAddress() + " are closed");
+            throw new ActiveMQIllegalStateException("the paging store of address " + getAddress() + " is closed");
         }
         return credits;
     }

@@ -117,7 +117,7 @@ public final class PageTransactionCleaner implements EnginePart {
         try {
             return (EnginePagingStore) paging.getPageStore(address);
         } catch (Exception e) {
-            throw new IllegalStateException("the pages of address " + address + " cannot be opened", e);
+            throw new IllegalStateException("failed to open the paging store of address " + address, e);
         }
     }
 

@@ -66,7 +66,7 @@ public record OldBroker(
             if (wanted.test(name)) {
                 if (!Files.isRegularFile(file)) {
                     throw new ConfigurationException(
-                            file + " is no regular file, nor a link to one: restore what it should be");
+                            file + " is neither a regular file nor a link to one. Restore the original file");
                 }
                 files.put(prefix + name, file);
             }
@@ -97,10 +97,10 @@ public record OldBroker(
             throw new ConfigurationException("there is no message journal in " + journal);
         }
         if (sizes.size() > 1) {
-            throw new ConfigurationException(sizes.firstEntry().getValue() + " has " + sizes.firstKey() + " bytes, "
+            throw new ConfigurationException(sizes.firstEntry().getValue() + " has " + sizes.firstKey() + " bytes, but "
                     + sizes.lastEntry().getValue() + " has " + sizes.lastKey()
-                    + ": restore the one that is cut off; or, if journal-file-size was changed, make all alike by"
-                    + " 'artemis data compact'");
+                    + ". Restore the truncated file or, if journal-file-size was changed, give all files the"
+                    + " same size with 'artemis data compact'");
         }
         return sizes.firstKey();
     }

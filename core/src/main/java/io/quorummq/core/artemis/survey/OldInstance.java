@@ -14,8 +14,9 @@ import org.w3c.dom.Element;
 
 /** Finds the directories of an Artemis broker: below its data directory, or where the {@code broker.xml} of its instance says. */
 public final class OldInstance {
-    private static final String ALLOWED = "; allowed: the instance of an Artemis broker, with etc/broker.xml, or a data"
-            + " directory, with journal and bindings";
+    private static final String ALLOWED =
+            "; allowed: an Artemis instance directory that contains etc/broker.xml, or a data directory that"
+                    + " contains journal and bindings";
 
     private final Path directory;
 
@@ -31,12 +32,12 @@ public final class OldInstance {
      */
     public OldBroker broker() throws IOException {
         if (!Files.isDirectory(directory)) {
-            throw new ConfigurationException(directory + " is no directory" + ALLOWED);
+            throw new ConfigurationException(directory + " is not a directory" + ALLOWED);
         }
         OldBroker.list(directory); // what this user may not read seems not to be there
         if (Files.exists(directory.resolve("etc").resolve("cluster.properties"))) {
             throw new ConfigurationException(
-                    directory + " is an instance of QuorumMQ: its messages go to a new cluster by"
+                    directory + " is a QuorumMQ instance directory. Move its messages to a new cluster with"
                             + " 'quorummq backup' and 'quorummq restore'");
         }
         var configuration = directory.resolve("etc").resolve("broker.xml");
@@ -52,10 +53,11 @@ public final class OldInstance {
         if (Files.notExists(directory.resolve("journal")) || Files.notExists(directory.resolve("bindings"))) {
             if (Files.exists(directory.resolve("conf").resolve("activemq.xml"))
                     || Files.exists(directory.resolve("kahadb"))) {
-                throw new ConfigurationException(directory + " is of ActiveMQ Classic, whose messages are stored in"
-                        + " another way: move them by a bridge, see docs/coming-from-artemis.md");
+                throw new ConfigurationException(
+                        directory + " belongs to ActiveMQ Classic, which uses a different storage format. Move its"
+                                + " messages with a bridge; see docs/coming-from-artemis.md");
             }
-            throw new ConfigurationException(directory + " holds no Artemis broker" + ALLOWED);
+            throw new ConfigurationException(directory + " does not contain an Artemis broker" + ALLOWED);
         }
         var journal = directory.resolve("journal");
         var large = directory.resolve("large-messages");
@@ -71,19 +73,21 @@ public final class OldInstance {
     private OldBroker configured(Path file) {
         var core = core(file);
         if (core.getElementsByTagName("database-store").getLength() > 0) {
-            throw new ConfigurationException(file + " says database-store: messages in a database cannot be imported."
-                    + " Bring them into files by 'artemis data exp' and, with another instance, 'artemis data imp'");
+            throw new ConfigurationException(
+                    file + " configures database-store, and messages in a database cannot be imported. Convert them"
+                            + " to files with 'artemis data exp' followed by 'artemis data imp' on another instance");
         }
         if (text(core, "persistence-enabled").filter("false"::equals).isPresent()) {
-            throw new ConfigurationException(file + " says persistence-enabled false: this broker stored nothing");
+            throw new ConfigurationException(
+                    file + " sets persistence-enabled to false, so this broker has no stored data");
         }
         var journal = place(core, "journal-directory", "data/journal");
         var notTaken = new ArrayList<String>();
         text(core, "journal-retention-directory")
                 .ifPresent(kept -> notTaken.add(directory.resolve(kept) + ", copies of old journal files"));
         if (Files.notExists(journal)) {
-            throw new ConfigurationException(file + " says journal-directory " + journal
-                    + ", which is not here: name the data directory itself");
+            throw new ConfigurationException(file + " sets journal-directory to " + journal
+                    + ", which does not exist. Specify the data directory instead");
         }
         return new OldBroker(
                 journal,
@@ -100,7 +104,7 @@ public final class OldInstance {
         try {
             return BrokerXml.read(file, directory).core();
         } catch (ConfigurationException e) {
-            throw new ConfigurationException(e.getMessage() + "; the data directory can be named instead", e);
+            throw new ConfigurationException(e.getMessage() + "; alternatively, specify the data directory", e);
         }
     }
 
@@ -120,8 +124,8 @@ public final class OldInstance {
     private void requireKnownVersion() throws IOException {
         var version = ArtemisVersion.of(directory);
         if (version.isPresent() && version.get().compareTo(ArtemisVersion.ours()) > 0) {
-            throw new ConfigurationException(directory + " is of Artemis " + version.get() + ", newer than the "
-                    + ArtemisVersion.ours() + " in here: use a newer QuorumMQ");
+            throw new ConfigurationException(directory + " belongs to Artemis " + version.get()
+                    + ", which is newer than the embedded version " + ArtemisVersion.ours() + ". Use a newer QuorumMQ");
         }
     }
 }

@@ -138,8 +138,9 @@ final class OldJournal {
         header.flip();
         var version = header.getInt();
         if (version < VERSION_MIN || version > JournalImpl.FORMAT_VERSION) {
-            throw new ConfigurationException(path + " is damaged, or of another program: its version is " + version
-                    + "; allowed: " + VERSION_MIN + " to " + JournalImpl.FORMAT_VERSION);
+            throw new ConfigurationException(
+                    path + " is damaged or is not an Artemis journal file: its format version is " + version
+                            + "; allowed: " + VERSION_MIN + " to " + JournalImpl.FORMAT_VERSION);
         }
         header.getInt(); // of the user, always the same
         return new JournalFileImpl(files.createSequentialFile(name), header.getLong(), version);

@@ -45,7 +45,8 @@ public final class StoppedLock implements AutoCloseable {
         var channel = FileChannel.open(file);
         channels.add(channel);
         if (tryLock(channel) == null) {
-            throw new ConfigurationException("the old broker still runs, it holds " + file + ": stop it first");
+            throw new ConfigurationException(
+                    "the old broker is still running and holds a lock on " + file + ". Stop it first");
         }
     }
 

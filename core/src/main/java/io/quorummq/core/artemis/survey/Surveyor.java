@@ -77,7 +77,7 @@ public final class Surveyor {
             var body = broker.largeMessages().resolve(id + ".msg");
             if (!Files.exists(body)) {
                 throw new ConfigurationException(
-                        body + " is missing, the body of a large message: restore it, or delete message " + id
+                        body + ", the body of a large message, is missing. Restore it, or delete message " + id
                                 + " in the old broker");
             }
         }

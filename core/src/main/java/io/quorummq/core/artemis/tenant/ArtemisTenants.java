@@ -116,29 +116,29 @@ public record ArtemisTenants(
 
     private void requireFree(TenantName name) {
         var wildcards = server.getConfiguration().getWildcardConfiguration();
-        require(!exists(name), name, "another name, since this tenant exists");
-        require(!RESERVED.contains(name.value()), name, "none of " + RESERVED);
+        require(!exists(name), name, "a different name, because this tenant already exists");
+        require(!RESERVED.contains(name.value()), name, "any name except " + RESERVED);
         require(engine.usages().size() <= TENANTS_MAX, name, "at most " + TENANTS_MAX + " tenants");
         require(
                 wildcards.getDelimiter() == '.',
                 name,
-                "tenants where the delimiter of <wildcard-addresses> is the dot");
-        require(server.getConfiguration().isSecurityEnabled(), name, "tenants where <security-enabled> is true");
+                "tenants only if the delimiter in <wildcard-addresses> is a dot");
+        require(server.getConfiguration().isSecurityEnabled(), name, "tenants only if <security-enabled> is true");
         Stream.concat(
                         server.getPostOffice().getAddresses().stream(),
                         server.getPostOffice().getAllBindings().map(Binding::getUniqueName))
                 .forEach(taken -> require(
                         !TenantName.namedBy(taken.toString()).equals(name),
                         name,
-                        "another name, since there is " + taken));
+                        "a different name, because it conflicts with the existing address or queue " + taken));
         if (!engine.owners().areSeveral()) {
             server.getPostOffice()
                     .getAllBindings()
                     .forEach(binding -> require(
                             !Owners.spansAll(binding.getAddress().toString(), wildcards),
                             name,
-                            "a first tenant once nobody subscribes to " + binding.getAddress()
-                                    + ", who would get its messages"));
+                            "a first tenant only when there is no subscription to " + binding.getAddress()
+                                    + ", which would receive the tenant's messages"));
         }
     }
 
@@ -154,16 +154,18 @@ public record ArtemisTenants(
     @Override
     public CompletionStage<Void> delete(TenantName name) {
         return control.call(() -> {
-            require(!engine.of(name).name().isDefault(), name, "any other");
+            require(!engine.of(name).name().isDefault(), name, "any tenant except the default tenant");
             credentials
                     .anyOf(name)
-                    .ifPresent(credential ->
-                            require(false, name, "one without credentials; it has " + credential.secretId()));
+                    .ifPresent(credential -> require(
+                            false,
+                            name,
+                            "a tenant without credentials; this one has credential " + credential.secretId()));
             var left = engine.holdingsOf(name);
             require(
                     left.queues() + left.topics() + left.messages() == 0,
                     name,
-                    "an empty one; it has " + left.queues() + " queues, " + left.topics() + " topics and "
+                    "an empty tenant; this one has " + left.queues() + " queues, " + left.topics() + " topics and "
                             + left.messages() + " messages");
             server.getAddressSettingsRepository().removeMatch(left.deadLetters().match());
             for (var address : left.addresses()) {
@@ -178,7 +180,8 @@ public record ArtemisTenants(
         require(
                 level.allows(FeatureLevel.TOPICS),
                 name,
-                "tenants once every node knows them; 'quorummq cluster status' names those that are older");
+                "tenants only after every node has been upgraded to support them; 'quorummq cluster"
+                        + " status' lists the older nodes");
     }
 
     private static void require(boolean holds, TenantName name, String allowed) {

@@ -77,7 +77,7 @@ public final class TenantEngine implements EnginePart, ActiveMQServerAddressPlug
                 queues.create();
             }
         } catch (Exception e) {
-            throw new IllegalStateException("the dead-letter queues of tenants cannot be made", e);
+            throw new IllegalStateException("failed to create the dead-letter queues of the tenants", e);
         }
     }
 
@@ -100,7 +100,7 @@ public final class TenantEngine implements EnginePart, ActiveMQServerAddressPlug
     public TenantUsage of(TenantName name) {
         var usage = usages.get(name);
         if (usage == null) {
-            throw CmqError.PARAMETERS_ERROR.because("tenant", name, "one that 'quorummq tenant list' shows");
+            throw CmqError.PARAMETERS_ERROR.because("tenant", name, "a tenant that 'quorummq tenant list' shows");
         }
         return usage;
     }

@@ -35,8 +35,8 @@ final class TenantRecords {
 
     private static Tenant read(TenantName name, List<String> words) {
         if (!words.get(0).equals(FORMAT)) {
-            throw new IllegalStateException(
-                    "tenant " + name + " is stored in format " + words.get(0) + "; this broker knows " + FORMAT);
+            throw new IllegalStateException("tenant " + name + " is stored in unsupported format " + words.get(0)
+                    + "; this broker supports format " + FORMAT);
         }
         var limits = new EnumMap<Quota, Long>(Quota.class);
         for (var quota : Quota.values()) {

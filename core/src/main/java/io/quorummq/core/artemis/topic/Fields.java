@@ -41,7 +41,7 @@ final class Fields {
             }
             return fields;
         } catch (IOException e) {
-            throw new IllegalStateException("a stored record cannot be read: " + record, e);
+            throw new IllegalStateException("failed to parse stored record: " + record, e);
         }
     }
 

@@ -149,6 +149,6 @@ final class QueueForwarder implements Divert {
     }
 
     private IllegalStateException unchangeable() {
-        return new IllegalStateException(name + " is a subscription of CMQ's, which CMQ callers change");
+        return new IllegalStateException(name + " is a CMQ subscription and can be changed only through the CMQ API");
     }
 }

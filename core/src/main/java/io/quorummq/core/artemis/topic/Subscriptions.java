@@ -183,11 +183,15 @@ final class Subscriptions {
         try {
             remove(subscription);
             LOG.info(
-                    "Subscription {} of topic {} has ended with what was deleted",
+                    "Deleted subscription {} of topic {} because its topic or target queue was deleted",
                     subscription.name(),
                     subscription.topic());
         } catch (Exception e) {
-            LOG.warn("Subscription {} of topic {} did not end", subscription.name(), subscription.topic(), e);
+            LOG.warn(
+                    "Failed to delete subscription {} of topic {} after its topic or target queue was deleted",
+                    subscription.name(),
+                    subscription.topic(),
+                    e);
         }
     }
 

@@ -144,8 +144,8 @@ final class TopicCatalog {
             throw CmqError.PARAMETERS_ERROR.because(
                     "topicName",
                     name,
-                    "topics once every node of the cluster knows them: install this version on all of them first;"
-                            + " 'quorummq cluster status' names those that are older");
+                    "topics only after every node of the cluster supports them. Install this version"
+                            + " on all nodes first; 'quorummq cluster status' lists the older nodes");
         }
     }
 
@@ -187,7 +187,11 @@ final class TopicCatalog {
             try {
                 records.delete(topic);
             } catch (Exception e) {
-                LOG.warn("Topic {} will be there again at the next start, though its address was removed", address, e);
+                LOG.warn(
+                        "Failed to delete the record of topic {} after its address was removed. The topic will"
+                                + " reappear at the next start.",
+                        address,
+                        e);
             }
         }
     }

@@ -122,7 +122,7 @@ public final class TopicEngine implements EnginePart, ActiveMQServerQueuePlugin,
             catalog.load();
             subscriptions.load();
         } catch (Exception e) {
-            throw new IllegalStateException("the stored topics cannot be served", e);
+            throw new IllegalStateException("failed to load the stored topics and subscriptions", e);
         }
     }
 
@@ -168,7 +168,7 @@ public final class TopicEngine implements EnginePart, ActiveMQServerQueuePlugin,
         try {
             server.destroyQueue(queue, null, false, true, false);
         } catch (Exception e) {
-            LOG.warn("Queue {} of a subscription that has ended is still there", queue, e);
+            LOG.warn("Failed to delete leftover queue {} of a deleted subscription", queue, e);
         }
     }
 }

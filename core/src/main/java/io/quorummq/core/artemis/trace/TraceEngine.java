@@ -77,7 +77,7 @@ public final class TraceEngine implements EnginePart, Traces {
                     server.getExecutorFactory().getExecutor(),
                     clock);
         } catch (Exception e) {
-            throw new IllegalStateException("the files of the trace cannot be listed", e);
+            throw new IllegalStateException("failed to list the message trace files", e);
         }
     }
 

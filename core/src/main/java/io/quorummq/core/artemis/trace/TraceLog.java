@@ -80,7 +80,7 @@ final class TraceLog {
             try {
                 executor.execute(this::write);
             } catch (RejectedExecutionException stopping) {
-                LOG.debug("The last events of the trace are not written", stopping);
+                LOG.debug("The last trace events are not written because the broker is stopping", stopping);
             }
         }
     }
@@ -100,7 +100,9 @@ final class TraceLog {
             segments.trim(clock.millis());
         } catch (Exception e) {
             if (!isFailing) {
-                LOG.warn("Events of the trace are dropped until they can be written again: {}", e.toString());
+                LOG.warn(
+                        "Failed to write trace events. They are dropped until writing succeeds again: {}",
+                        e.toString());
             }
             isFailing = true;
         }

@@ -80,7 +80,9 @@ final class FailedLoginsTest {
         now.set(NOON.plus(Duration.ofMinutes(1)));
         securityManager.validateUser("known", "hush");
 
-        assertThat(lines).hasSize(22).contains("WARN 980 more logins were refused in the minute before");
+        assertThat(lines)
+                .hasSize(22)
+                .contains("WARN 980 more logins were rejected in the previous minute but not logged");
     }
 
     @Test

@@ -54,7 +54,7 @@ public final class ActionCalls {
     /** Completes with CMQ's JSON, refusals included. */
     CompletableFuture<byte[]> call(String action, Credential user, Map<String, String> form, Exchange exchange) {
         if (!ALLOWED.contains(action)) {
-            throw new ConsoleException(HttpStatus.NOT_FOUND_404, "The console has no call " + action + ".");
+            throw new ConsoleException(HttpStatus.NOT_FOUND_404, "Unknown console API call " + action + ".");
         }
         var parameters = new HashMap<>(form);
         parameters.put("Action", action);

@@ -19,8 +19,8 @@ public record BasicLogins(Logins logins) {
         if (!site.isPrivate()) {
             throw new ConsoleException(
                     HttpStatus.FORBIDDEN_403,
-                    "Without TLS a login is taken on the node's own machine alone, as localhost or 127.0.0.1."
-                            + " Use 'https-port' of AdminPlugin in broker.xml.");
+                    "Without TLS, logins are accepted only from the node's own machine, through"
+                            + " localhost or 127.0.0.1. Use 'https-port' of AdminPlugin in broker.xml.");
         }
         var header = String.valueOf(request.getHeaders().get(HttpHeader.AUTHORIZATION));
         var login = header.regionMatches(true, 0, SCHEME, 0, SCHEME.length())
@@ -46,6 +46,7 @@ public record BasicLogins(Logins logins) {
 
     private static ConsoleException noLogin() {
         return new ConsoleException(
-                HttpStatus.UNAUTHORIZED_401, "This page needs a Basic login: secretId and secretKey.");
+                HttpStatus.UNAUTHORIZED_401,
+                "This page requires HTTP Basic authentication with a secretId and secretKey.");
     }
 }

@@ -95,14 +95,14 @@ public final class ClusterCalls {
     private static void requireOther(Credential by, String user) {
         if (by.secretId().equals(user)) {
             throw new ConsoleException(
-                    HttpStatus.CONFLICT_409, "That would lock you out. Another administrator can do it.");
+                    HttpStatus.CONFLICT_409, "This change would lock you out. Ask another administrator to make it.");
         }
     }
 
     private CompletableFuture<byte[]> askAs(Credential by, ClusterRequest request) {
         if (!by.isAdministrator()) {
             throw new ConsoleException(
-                    HttpStatus.FORBIDDEN_403, "Users are managed with the role " + Credential.ADMINISTRATOR + ".");
+                    HttpStatus.FORBIDDEN_403, "Managing users requires the role " + Credential.ADMINISTRATOR + ".");
         }
         return ask(request.with(ClusterRequest.BY, by.secretId() + " (console)"));
     }

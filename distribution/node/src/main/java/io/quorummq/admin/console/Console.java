@@ -153,10 +153,10 @@ public final class Console implements Request.Handler, AutoCloseable {
         } else if (failure instanceof IOException || failure instanceof TimeoutException) {
             exchange.refuse(
                     HttpStatus.SERVICE_UNAVAILABLE_503,
-                    "No leader has answered. A change may or may not have been made.");
+                    "The leader did not respond. The change may or may not have been applied.");
         } else {
-            LOG.error("A request to the console failed", failure);
-            exchange.refuse(HttpStatus.INTERNAL_SERVER_ERROR_500, "That failed. The node's log says why.");
+            LOG.error("Failed to process a console request", failure);
+            exchange.refuse(HttpStatus.INTERNAL_SERVER_ERROR_500, "Internal error. See the node's log for details.");
         }
     }
 

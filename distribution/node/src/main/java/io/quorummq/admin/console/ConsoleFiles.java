@@ -23,7 +23,7 @@ final class ConsoleFiles {
         var resource = LIBRARIES.getOrDefault(name, "/console/" + name);
         try (var file = OWN.matcher(name).matches() ? ConsoleFiles.class.getResourceAsStream(resource) : null) {
             if (file == null) {
-                throw new ConsoleException(HttpStatus.NOT_FOUND_404, "There is no such page.");
+                throw new ConsoleException(HttpStatus.NOT_FOUND_404, "Page not found.");
             }
             return file.readAllBytes();
         } catch (IOException e) {

@@ -36,7 +36,8 @@ record Exchange(Request request, Response response, Callback callback, String co
             var names = String.join(", ", allowed);
             response.getHeaders().put(HttpHeader.ALLOW, names);
             throw new ConsoleException(
-                    HttpStatus.METHOD_NOT_ALLOWED_405, "The method is " + request.getMethod() + "; allowed: " + names);
+                    HttpStatus.METHOD_NOT_ALLOWED_405,
+                    "Method " + request.getMethod() + " is not supported; allowed: " + names);
         }
     }
 
@@ -45,7 +46,7 @@ record Exchange(Request request, Response response, Callback callback, String co
         if (request.getLength() > bytesMax) {
             throw new ConsoleException(
                     HttpStatus.PAYLOAD_TOO_LARGE_413,
-                    "The request has " + request.getLength() + " bytes; allowed: " + bytesMax);
+                    "The request body of " + request.getLength() + " bytes is too large; maximum: " + bytesMax);
         }
         var read = new CompletableFuture<Fields>();
         FormFields.onFields(
@@ -57,7 +58,7 @@ record Exchange(Request request, Response response, Callback callback, String co
         return read.handle((fields, failure) -> {
             if (failure != null) {
                 throw new ConsoleException(
-                        HttpStatus.BAD_REQUEST_400, "The form cannot be read: " + failure.getMessage());
+                        HttpStatus.BAD_REQUEST_400, "Failed to read the form data: " + failure.getMessage());
             }
             return fields.stream().collect(Collectors.toMap(Fields.Field::getName, Fields.Field::getValue));
         });

@@ -105,7 +105,7 @@ public final class Logins {
     }
 
     private static ConsoleException wrongLogin() {
-        return new ConsoleException(HttpStatus.UNAUTHORIZED_401, "The user or the key is wrong.");
+        return new ConsoleException(HttpStatus.UNAUTHORIZED_401, "Invalid user name or key.");
     }
 
     private static ConsoleException noSession() {

@@ -30,7 +30,7 @@ public record Session(String id, String user, Instant end, String keyProof) {
     public static Session parse(String line) {
         var fields = line.split(" ", -1);
         if (fields.length < FIELDS) {
-            throw new IllegalArgumentException("a session of " + fields.length + " fields; expected: " + FIELDS);
+            throw new IllegalArgumentException("session record has " + fields.length + " fields; expected: " + FIELDS);
         }
         return new Session(fields[0], fields[1], Instant.ofEpochMilli(Long.parseLong(fields[2])), fields[3]);
     }
@@ -52,7 +52,7 @@ public record Session(String id, String user, Instant end, String keyProof) {
         try {
             return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(text.getBytes(UTF_8)));
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("this Java has no SHA-256", e);
+            throw new IllegalStateException("SHA-256 is not available in this JVM", e);
         }
     }
 }

@@ -38,7 +38,7 @@ record Site(boolean isTls, InetAddress client, String host) {
         if (!isPrivate()) {
             throw new ConsoleException(
                     HttpStatus.FORBIDDEN_403,
-                    "The console is closed here: without TLS it answers on the node's own machine alone, as"
+                    "Without TLS, the console is available only from the node's own machine, through"
                             + " localhost or 127.0.0.1. Use its HTTPS port ('https-port', 'key-store' and"
                             + " 'key-store-password' of AdminPlugin in broker.xml), or a tunnel such as 'ssh -L'.");
         }

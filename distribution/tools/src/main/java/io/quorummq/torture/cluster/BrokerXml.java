@@ -15,7 +15,7 @@ public record BrokerXml(Path home) {
         var text = Files.readString(file, UTF_8);
         var changed = text.replaceAll(pattern, replacement);
         if (changed.equals(text)) {
-            throw new IllegalStateException("nothing in " + file + " looks like " + pattern);
+            throw new IllegalStateException("nothing in " + file + " matches " + pattern);
         }
         Files.writeString(file, changed, UTF_8);
     }

@@ -36,7 +36,7 @@ public record ClusterSettings(
         needs = Set.copyOf(needs);
         properties = Map.copyOf(properties);
         if (diskMegabytes < 1) {
-            throw new IllegalArgumentException("a disk of " + diskMegabytes + " MB");
+            throw new IllegalArgumentException("invalid disk size: " + diskMegabytes + " MB");
         }
     }
 

@@ -21,7 +21,7 @@ record FaultLibrary(Path file) {
         var source = directory.resolve(SOURCE);
         try (var resource = FaultLibrary.class.getResourceAsStream(SOURCE)) {
             if (resource == null) {
-                throw new IllegalStateException(SOURCE + " is not in the program");
+                throw new IllegalStateException("resource " + SOURCE + " is missing from the class path");
             }
             Files.copy(resource, source);
         }

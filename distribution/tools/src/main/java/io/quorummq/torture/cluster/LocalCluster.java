@@ -208,12 +208,12 @@ public final class LocalCluster implements AutoCloseable {
 
     /** Waits until one leads whose broker serves. */
     public LocalNode awaitLeader(Duration max) throws InterruptedException {
-        return await(max, node -> true, "no node leads");
+        return await(max, node -> true, "there is no leader");
     }
 
     /** Waits until one leads that is not this one, which may believe that it does. */
     public LocalNode awaitOtherLeader(LocalNode before, Duration max) throws InterruptedException {
-        return await(max, node -> node != before, "no node leads in the place of " + before.label());
+        return await(max, node -> node != before, "no other node has replaced " + before.label() + " as the leader");
     }
 
     private LocalNode await(Duration max, Predicate<LocalNode> isMeant, String otherwise) throws InterruptedException {
@@ -229,20 +229,20 @@ public final class LocalCluster implements AutoCloseable {
     /** Waits until all nodes serve, one of them leads, and the others have caught up; fails at once if a process has ended. */
     public void awaitWhole(Duration max) throws InterruptedException {
         if (!waiting.until(max, () -> !areAlive() || isWhole())) {
-            throw failure("the cluster is not whole after " + max.toSeconds() + " s");
+            throw failure("the cluster is not healthy after " + max.toSeconds() + " s");
         }
         if (!areAlive()) {
-            throw failure("a node has ended by itself");
+            throw failure("a node exited unexpectedly");
         }
     }
 
     /** The same on a machine of unknown speed: waits on for as long as a node gets any further. */
     public void awaitStarted(Duration stillMax) throws InterruptedException {
         if (!waiting.whileChanging(stillMax, this::stages, () -> !areAlive() || isWhole())) {
-            throw failure("no node got any further for " + stillMax.toSeconds() + " s");
+            throw failure("no node made progress for " + stillMax.toSeconds() + " s");
         }
         if (!areAlive()) {
-            throw failure("a node has ended by itself");
+            throw failure("a node exited unexpectedly");
         }
     }
 
@@ -326,7 +326,7 @@ public final class LocalCluster implements AutoCloseable {
         try {
             Runtime.getRuntime().removeShutdownHook(atExit);
         } catch (IllegalStateException endingAlready) {
-            LOG.debug("The hook runs already", endingAlready);
+            LOG.debug("The shutdown hook is already running", endingAlready);
         }
     }
 
@@ -336,7 +336,7 @@ public final class LocalCluster implements AutoCloseable {
             try {
                 next.close();
             } catch (Exception e) {
-                LOG.warn("Left behind: {}", e.getMessage());
+                LOG.warn("Failed to clean up a cluster resource: {}", e.getMessage());
             }
         }
     }

@@ -98,7 +98,7 @@ final class LocalNetwork implements AutoCloseable {
             }
             ip("address", "flush", "dev", name);
         }
-        throw new ClusterFailure("no free network was found in 198.18.0.0/15");
+        throw new ClusterFailure("no free subnet was found in 198.18.0.0/15");
     }
 
     private static long interfacesIn(Subnet subnet) throws SocketException {
@@ -131,7 +131,7 @@ final class LocalNetwork implements AutoCloseable {
             try {
                 Tool.run(words);
             } catch (IOException e) {
-                LOG.warn("Left behind: {}", e.getMessage());
+                LOG.warn("Failed to clean up a network resource: {}", e.getMessage());
             }
         }
     }

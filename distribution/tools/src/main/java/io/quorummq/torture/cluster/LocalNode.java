@@ -66,7 +66,7 @@ public final class LocalNode {
     /** Starts the process and does not wait for anything. */
     public void start() throws IOException {
         if (isAlive()) {
-            throw new IllegalStateException(label() + " is running");
+            throw new IllegalStateException(label() + " is already running");
         }
         process = commands.run(home, host, parts, Redirect.appendTo(out.toFile()));
     }
@@ -99,7 +99,7 @@ public final class LocalNode {
         return started()
                 .awaitEnd(max)
                 .orElseThrow(() ->
-                        new ClusterFailure(label() + " did not end in " + max.toSeconds() + " s: " + lastWords()));
+                        new ClusterFailure(label() + " did not exit within " + max.toSeconds() + " s: " + lastWords()));
     }
 
     /** As {@code kill}, and as {@code kill -9} if that takes too long. */
@@ -177,15 +177,15 @@ public final class LocalNode {
     /** How far it is with its start, in words. */
     String stage() {
         if (!isAlive()) {
-            return "has ended";
+            return "has exited";
         }
         if (!isSo("live")) {
             return "starts";
         }
         if (isLeader()) {
-            return isFollowedClosely() ? "leads" : "leads while others catch up";
+            return isFollowedClosely() ? "leads" : "is the leader while the others catch up";
         }
-        return isReady() ? "follows" : "waits for a leader";
+        return isReady() ? "follows" : "is waiting for a leader";
     }
 
     private boolean isSo(String page) {
@@ -217,7 +217,7 @@ public final class LocalNode {
             connection.setReadTimeout(readMillisMax);
             return connection;
         }
-        throw new IllegalStateException(url + " is not HTTP");
+        throw new IllegalStateException(url + " is not an HTTP URL");
     }
 
     /** Host and port of one of its endpoints. */
@@ -257,7 +257,7 @@ public final class LocalNode {
 
     /** The end of what it printed, its log included unless that is shown, for whoever has to find out why something failed. */
     public String lastWords() {
-        var state = !isAlive() ? " (ended: " + exitCode() + ")" : started().isPaused() ? " (paused)" : " (running)";
+        var state = !isAlive() ? " (exited: " + exitCode() + ")" : started().isPaused() ? " (paused)" : " (running)";
         var lines = said().lines().toList();
         return lines.stream()
                 .skip(Math.max(0, lines.size() - LINES_TOLD))

@@ -60,6 +60,6 @@ public enum Need {
     }
 
     static Optional<String> missingFile(Path file) {
-        return Files.isWritable(file) ? Optional.empty() : Optional.of(file + " cannot be written");
+        return Files.isWritable(file) ? Optional.empty() : Optional.of(file + " is not writable");
     }
 }

@@ -77,7 +77,7 @@ final class NodeCommands implements AutoCloseable {
             try {
                 var exitCode = process.awaitEnd(COMMAND_MAX)
                         .orElseThrow(() -> new ClusterFailure(
-                                String.join(" ", command) + " did not end in " + COMMAND_MAX.toSeconds() + " s"));
+                                String.join(" ", command) + " did not exit within " + COMMAND_MAX.toSeconds() + " s"));
                 return new Outcome(exitCode, Files.readString(out, UTF_8), Files.readString(err, UTF_8));
             } finally {
                 process.kill();

@@ -40,7 +40,7 @@ public final class NodeDisk implements AutoCloseable {
     /** Why this machine cannot give one; empty if it can. */
     static Optional<String> missing() {
         if (!Need.isRoot()) {
-            return Optional.of("mounting disks needs root");
+            return Optional.of("mounting disks requires root");
         }
         return Need.missingFile(Path.of("/dev/loop-control"))
                 .or(() -> Need.missingProgram(

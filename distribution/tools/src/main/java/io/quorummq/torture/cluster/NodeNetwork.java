@@ -30,7 +30,7 @@ public final class NodeNetwork {
 
     static Optional<String> missing() {
         if (!Need.isRoot()) {
-            return Optional.of("network namespaces need root");
+            return Optional.of("network namespaces require root");
         }
         return Need.missingProgram("ip", "iptables", "nsenter", "unshare").or(NodeNetwork::missingInKernel);
     }
@@ -53,7 +53,7 @@ public final class NodeNetwork {
                         "-j",
                         "DROP")
                 ? Optional.empty()
-                : Optional.of("this system lets nobody make network namespaces and filter packets there");
+                : Optional.of("this system does not allow creating network namespaces and filtering packets in them");
     }
 
     /** No other node hears it, and it hears no other node. */
@@ -98,7 +98,7 @@ public final class NodeNetwork {
     /** Loses so many of a hundred packets that come to it, from nodes and clients alike, drawn by lot. */
     public void loss(int percent) throws IOException {
         if (percent < 1 || percent > PERCENT_MAX) {
-            throw new IllegalArgumentException("a loss of " + percent + " %");
+            throw new IllegalArgumentException("invalid packet loss: " + percent + " %");
         }
         var probability = Double.toString(percent / (double) PERCENT_MAX);
         iptables(

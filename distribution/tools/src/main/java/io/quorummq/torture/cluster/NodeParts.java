@@ -42,7 +42,7 @@ record NodeParts(
     /** What is there, if the cluster was made with it. */
     static <T> T present(@Nullable T part, Need need) {
         if (part == null) {
-            throw new IllegalStateException("this cluster was made without " + need);
+            throw new IllegalStateException("this cluster was created without " + need);
         }
         return Objects.requireNonNull(part);
     }

@@ -28,12 +28,12 @@ final class ProcessorLimit implements AutoCloseable {
     static Optional<String> missing() {
         return own().filter(group -> Files.isWritable(group.resolve(MEMBERS))).isPresent()
                 ? Optional.empty()
-                : Optional.of("no control group of the system's can be made that limits processors");
+                : Optional.of("cannot create a control group with a CPU limit");
     }
 
     /** Binds these processes, with all that they start from now on, to so much of one processor. */
     static ProcessorLimit of(double processors, List<Long> processes) throws IOException {
-        var before = own().orElseThrow(() -> new IOException("no control groups for processors"));
+        var before = own().orElseThrow(() -> new IOException("no CPU control group is available"));
         var limited = Files.createTempDirectory(before, "quorummq-torture-");
         var limit = new ProcessorLimit(before, limited);
         try {

@@ -35,7 +35,7 @@ final class Backlog implements Fault {
 
     @Override
     public String about() {
-        return "consumers rest until much more waits than the nodes' heaps hold";
+        return "consumers pause until the backlog is much larger than the nodes' heaps";
     }
 
     @Override
@@ -60,9 +60,10 @@ final class Backlog implements Fault {
             ground.resumeConsumers();
         }
         var queued = ground.acknowledged() - sent;
-        ground.note("%d sends and %d MB more while nobody took any".formatted(queued, ballast));
+        ground.note("%d sends and %d MB of filler messages accumulated while consumers were paused"
+                .formatted(queued, ballast));
         var left = waiting + Math.max(LEFT_MIN, queued * LEFT_SHARE_MAX);
-        Waits.until(ground, DRAINED_MAX, "the backlog is not drained", () -> waiting(ground) <= left);
+        Waits.until(ground, DRAINED_MAX, "the backlog has not been drained", () -> waiting(ground) <= left);
         requireSameProcesses(pids);
         disks.awaitAgain(ground);
     }
@@ -96,7 +97,7 @@ final class Backlog implements Fault {
     private static void requireSameProcesses(Map<LocalNode, Long> pids) {
         pids.forEach((node, pid) -> {
             if (!node.isAlive() || node.pid() != pid) {
-                throw new FaultFailure("%s ended under a backlog:%n%s".formatted(node.label(), node.lastWords()));
+                throw new FaultFailure("%s exited under a backlog:%n%s".formatted(node.label(), node.lastWords()));
             }
         });
     }

@@ -51,7 +51,7 @@ final class Ballast implements AutoCloseable {
                     .orTimeout(ANSWER_SECONDS_MAX, TimeUnit.SECONDS)
                     .join();
         } catch (CompletionException e) {
-            throw new FaultFailure("the queue " + QUEUE + " could not be deleted: " + e.getCause());
+            throw new FaultFailure("failed to delete queue " + QUEUE + ": " + e.getCause());
         }
     }
 }

@@ -29,7 +29,8 @@ final class BitFlip implements Fault {
 
     @Override
     public String about() {
-        return "one bit is wrong in " + target.about() + " of a follower; it must be noticed and repaired";
+        return "one bit is flipped in " + target.about()
+                + " of a follower; the corruption must be detected and repaired";
     }
 
     @Override
@@ -59,9 +60,9 @@ final class BitFlip implements Fault {
     }
 
     private static void requireRefusal(Ground ground, LocalNode node, FlippedBit flipped) throws Exception {
-        var exitCode = Waits.end(ground, node, "one bit of its log is wrong");
+        var exitCode = Waits.end(ground, node, "one bit of its Raft log is corrupt");
         if (exitCode == 0 || !node.lastWords().contains("quorummq cluster replace")) {
-            throw new FaultFailure("%s ended with %d and did not name the command that repairs it, after %s:%n%s"
+            throw new FaultFailure("%s exited with code %d and did not name the repair command after a flip of %s:%n%s"
                     .formatted(node.label(), exitCode, flipped, node.lastWords()));
         }
         requireNamed(node, flipped);
@@ -70,15 +71,16 @@ final class BitFlip implements Fault {
     /** Bytes that were written anew or deleted need not be noticed; a deleted file leaves the disk with the next checkpoint. */
     private static void requireNoticed(Ground ground, LocalNode node, FlippedBit flipped) throws Exception {
         if (!Waits.holdsWithin(ground, CHECKPOINT_MAX, () -> isNamed(node, flipped) || !flipped.isStillThere())) {
-            throw new FaultFailure("the replicas are said to be equal, and nobody noticed " + flipped);
+            throw new FaultFailure("the replicas are reported as equal, but no node detected the flip of " + flipped);
         }
-        ground.note(isNamed(node, flipped) ? "it was noticed" : "it was written over or deleted");
+        ground.note(
+                isNamed(node, flipped) ? "the corruption was detected" : "the corrupt data was overwritten or deleted");
     }
 
     private static void requireNamed(LocalNode node, FlippedBit flipped) throws IOException {
         if (!isNamed(node, flipped)) {
-            throw new FaultFailure(
-                    "%s does not name %s:%n%s".formatted(node.label(), flipped.file(), node.lastWords()));
+            throw new FaultFailure("%s did not report the corrupt file %s:%n%s"
+                    .formatted(node.label(), flipped.file(), node.lastWords()));
         }
     }
 

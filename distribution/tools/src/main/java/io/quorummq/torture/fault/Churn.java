@@ -38,7 +38,7 @@ final class Churn implements Fault {
 
     @Override
     public String about() {
-        return "queues are cleared, deleted and made again while many send to them";
+        return "queues are cleared, deleted and recreated while many producers send to them";
     }
 
     @Override
@@ -63,14 +63,18 @@ final class Churn implements Fault {
                     }
                     rounds++;
                 } while (System.nanoTime() < end);
-                ground.note(rounds + " times, " + flood.accepted() + " messages");
+                ground.note(rounds + " rounds, " + flood.accepted() + " messages");
             }
             for (var queue : QUEUES) {
                 admin.perform("delete " + queue, cmq -> cmq.deleteQueue(queue));
             }
         }
         var sent = ground.acknowledged();
-        Waits.until(ground, SERVED_MAX, "nobody else can send", () -> ground.acknowledged() > sent);
+        Waits.until(
+                ground,
+                SERVED_MAX,
+                "no send by other clients has been acknowledged",
+                () -> ground.acknowledged() > sent);
         ground.awaitWhole();
         disks.awaitAgain(ground);
     }

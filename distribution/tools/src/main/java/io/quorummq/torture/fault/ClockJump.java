@@ -25,8 +25,7 @@ final class ClockJump implements Fault {
     @Override
     public String about() {
         return "the clock of one node jumps " + ahead.abs().toMinutes() + " minutes "
-                + (ahead.isNegative() ? "back" : "forward") + ", and is right again after up to " + max.toSeconds()
-                + " s";
+                + (ahead.isNegative() ? "back" : "forward") + " and is restored after up to " + max.toSeconds() + " s";
     }
 
     @Override

@@ -13,7 +13,7 @@ final class DiskFails implements Fault {
 
     @Override
     public String about() {
-        return "a node's file system fails and takes no more writes; the node must end by itself, and is started again";
+        return "a node's file system fails and rejects all writes; the node must exit and is then restarted";
     }
 
     @Override

@@ -26,7 +26,7 @@ final class DiskFull implements Fault {
 
     @Override
     public String about() {
-        return "the disk of a " + role.word() + " is full to the last byte for a while";
+        return "the disk of a " + role.word() + " is temporarily filled to the last byte";
     }
 
     @Override
@@ -56,7 +56,7 @@ final class DiskFull implements Fault {
         ground.awaitWhole();
         if (!node.isAlive() || node.pid() != pid) {
             throw new FaultFailure(
-                    "%s ended, though a full disk is no failure: %s".formatted(node.label(), node.lastWords()));
+                    "%s exited, although it must survive a full disk: %s".formatted(node.label(), node.lastWords()));
         }
         ground.awaitService();
     }

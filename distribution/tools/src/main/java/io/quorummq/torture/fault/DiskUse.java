@@ -28,7 +28,7 @@ record DiskUse(Map<LocalNode, Long> bytes) {
 
     /** Waits until no node takes much more than this; fails if that does not come about. */
     void awaitAgain(Ground ground) throws Exception {
-        Waits.until(ground, GIVEN_BACK_MAX, "the disks are not given back", () -> isMetBy(of(ground)));
+        Waits.until(ground, GIVEN_BACK_MAX, "the disk space has not been reclaimed", () -> isMetBy(of(ground)));
     }
 
     private boolean isMetBy(DiskUse now) {

@@ -15,9 +15,9 @@ final class EndedDisks {
     static void requireEnd(Ground ground, LocalNode node, String why) throws Exception {
         var exitCode = Waits.end(ground, node, why);
         if (!EXIT_CODES.contains(exitCode)) {
-            throw new FaultFailure("%s ended with exit code %d, not one of %s, when %s:%n%s"
+            throw new FaultFailure("%s exited with code %d instead of one of %s after %s:%n%s"
                     .formatted(node.label(), exitCode, EXIT_CODES, why, node.lastWords()));
         }
-        ground.note("%s ended with exit code %d".formatted(node.label(), exitCode));
+        ground.note("%s exited with code %d".formatted(node.label(), exitCode));
     }
 }

@@ -16,7 +16,7 @@ record FlippedBit(Path file, long offset, int bit, FileTime lastWritten) {
         try (var channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             var one = ByteBuffer.allocate(1);
             if (channel.read(one, offset) != 1) {
-                throw new IllegalArgumentException(file + " has no byte " + offset);
+                throw new IllegalArgumentException(file + " has no byte at offset " + offset);
             }
             one.put(0, (byte) (one.get(0) ^ 1 << bit));
             channel.write(one.rewind(), offset);

@@ -93,7 +93,8 @@ final class Flood implements AutoCloseable {
         senders.shutdown();
         try {
             if (!senders.awaitTermination(LAST_ANSWER_MAX.toSeconds(), TimeUnit.SECONDS)) {
-                throw new FaultFailure("after " + LAST_ANSWER_MAX.toSeconds() + " s a sender still has no answer");
+                throw new FaultFailure(
+                        "a producer is still waiting for a response after " + LAST_ANSWER_MAX.toSeconds() + " s");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -29,16 +29,16 @@ final class FrozenFollowers implements Fault {
     static Fault repeat() {
         return new FrozenFollowers(
                 "repeat",
-                "clients repeat sends under their duplicate ids while the followers stand still, and the leader is"
-                        + " killed",
+                "clients retry sends with duplicate detection IDs while the followers are paused, and"
+                        + " then the leader is killed",
                 Ground::repeatSends);
     }
 
     static Fault twoPhase() {
         return new FrozenFollowers(
                 "two-phase",
-                "clients commit in two phases, and ask again, while the followers stand still, and the leader is"
-                        + " killed",
+                "clients run and retry two-phase commits while the followers are paused, and then the"
+                        + " leader is killed",
                 Ground::commitInTwoPhases);
     }
 
@@ -60,7 +60,7 @@ final class FrozenFollowers implements Fault {
     @Override
     public void strike(Ground ground) throws Exception {
         try (var guests = clients.join(ground)) {
-            Waits.until(ground, BUSY_MAX, "some clients have had no answer", guests::areServed);
+            Waits.until(ground, BUSY_MAX, "some clients have not received a response", guests::areServed);
             var leader = Role.LEADER.draw(ground);
             var followers = ground.cluster().nodes().stream()
                     .filter(node -> node != leader)
@@ -71,7 +71,7 @@ final class FrozenFollowers implements Fault {
             }
             var before = guests.repetitions();
             Waits.holdsWithin(ground, FROZEN_MAX, () -> guests.repetitions() - before >= REPETITIONS);
-            ground.note(leader.label() + " is killed after " + (guests.repetitions() - before) + " repetitions");
+            ground.note(leader.label() + " is killed after " + (guests.repetitions() - before) + " retries");
             leader.kill();
             for (var follower : followers) {
                 follower.resume();

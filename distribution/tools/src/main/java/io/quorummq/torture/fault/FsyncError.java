@@ -19,7 +19,7 @@ final class FsyncError implements Fault {
 
     @Override
     public String about() {
-        return "one fsync of the log of a " + role.word() + " fails; it must end by itself, and is started again";
+        return "one fsync of the Raft log of a " + role.word() + " fails; the node must exit and is then restarted";
     }
 
     @Override

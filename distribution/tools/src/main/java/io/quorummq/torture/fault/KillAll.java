@@ -13,7 +13,7 @@ final class KillAll implements Fault {
 
     @Override
     public String about() {
-        return "kill -9 of all nodes at once; they are started again";
+        return "kill -9 of all nodes at once, followed by a restart";
     }
 
     @Override

@@ -22,7 +22,8 @@ final class KillNode implements Fault {
 
     @Override
     public String about() {
-        return "kill -9 of the " + role.word() + "; it is started again when the others have served without it";
+        return "kill -9 of the " + role.word()
+                + "; it is restarted after the other nodes have served clients without it";
     }
 
     @Override
@@ -43,7 +44,8 @@ final class KillNode implements Fault {
         ground.awaitWhole();
         ground.awaitService();
         if (ground.closedConnections() != closed) {
-            throw new FaultFailure("a JMS connection did not outlive " + node.label());
+            throw new FaultFailure(
+                    "a JMS connection was closed instead of failing over when " + node.label() + " was killed");
         }
     }
 }

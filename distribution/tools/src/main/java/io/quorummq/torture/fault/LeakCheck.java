@@ -52,7 +52,7 @@ record LeakCheck(Ground ground) {
             Waits.until(
                     ground,
                     RELEASE_MAX,
-                    "the heap of the " + leak.what() + " is not released",
+                    "the heap used by the " + leak.what() + " has not been released",
                     () -> LiveHeap.of(leader).bytes() < before.bytes() + HEAP_SLACK_BYTES);
         });
     }

@@ -23,8 +23,8 @@ final class LossyNetwork implements Fault {
 
     @Override
     public String about() {
-        return "every node loses 1 to " + PERCENT_MAX + " % of the packets that come to it, for up to "
-                + max.toSeconds() + " s";
+        return "every node drops 1 to " + PERCENT_MAX + " % of its incoming packets for up to " + max.toSeconds()
+                + " s";
     }
 
     @Override

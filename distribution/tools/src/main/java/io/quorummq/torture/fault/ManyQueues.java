@@ -43,7 +43,8 @@ final class ManyQueues implements Fault {
 
     @Override
     public String about() {
-        return "a backlog over many queues; the leader is killed, then all nodes, and all queues are drained at once";
+        return "a backlog builds up in many queues; the leader is killed, then all nodes, and all queues are"
+                + " drained at once";
     }
 
     @Override

@@ -47,7 +47,8 @@ final class Namesake implements AutoCloseable {
             var message = subscriber.receive(COMES_MILLIS_MAX);
             var text = message instanceof TextMessage texts ? texts.getText() : String.valueOf(message);
             if (!text.equals(mark + next)) {
-                throw new FaultFailure("a subscriber of topic " + name + " got " + text + " instead of " + mark + next);
+                throw new FaultFailure(
+                        "a subscriber of topic " + name + " received " + text + " instead of " + mark + next);
             }
         }
     }

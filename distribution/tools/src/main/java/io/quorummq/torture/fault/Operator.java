@@ -31,8 +31,8 @@ final class Operator implements Fault {
 
     @Override
     public String about() {
-        return "somebody sets, clears, creates and deletes queues and topics that are named nearly as those of the"
-                + " load are";
+        return "an operator changes, clears, creates and deletes queues and topics whose names resemble those"
+                + " of the load";
     }
 
     @Override
@@ -47,12 +47,12 @@ final class Operator implements Fault {
             var end = System.nanoTime() + max.toNanos();
             do {
                 var name = Draws.one(ground.random(), ground.queues());
-                ground.note("beside " + name);
+                ground.note("using names similar to " + name);
                 workBeside(ground, admin, name);
                 rounds++;
             } while (System.nanoTime() < end);
         }
-        ground.note(rounds + " times");
+        ground.note(rounds + " rounds");
         ground.awaitWhole();
     }
 
@@ -103,7 +103,7 @@ final class Operator implements Fault {
             queue.delete();
         }
         if (!admin.settings(name).equals(settings)) {
-            throw new FaultFailure("queue " + name + " has other settings than before: " + settings);
+            throw new FaultFailure("the settings of queue " + name + " have changed; they were: " + settings);
         }
     }
 

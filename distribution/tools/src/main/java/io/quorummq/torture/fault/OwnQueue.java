@@ -79,7 +79,7 @@ final class OwnQueue {
     /** Has every message received so often that it leaves for this queue. */
     void letDie(OwnQueue deadLetters) throws Exception {
         set("visibilityTimeout", "1");
-        admin.await("the messages of " + name + " do not leave", cmq -> {
+        admin.await("the messages of " + name + " have not been dead-lettered", cmq -> {
             receive();
             return admin.messagesIn(name) == 0;
         });
@@ -92,7 +92,8 @@ final class OwnQueue {
         var messages = admin.answer("receive from " + name, cmq -> cmq.batchReceiveMessage(name, FILLING, WAIT));
         for (var message : messages) {
             if (!held.contains(message.body())) {
-                throw new FaultFailure("queue " + name + " gave what is not its own, or was deleted: " + message);
+                throw new FaultFailure("queue " + name
+                        + " delivered a message that was deleted or belongs to another queue: " + message);
             }
         }
         return messages;
@@ -110,7 +111,7 @@ final class OwnQueue {
         requireHeld();
         var received = new HashSet<String>();
         var handles = new ArrayList<String>();
-        admin.await("queue " + name + " does not become empty", cmq -> {
+        admin.await("queue " + name + " is not empty", cmq -> {
             if (handles.isEmpty()) {
                 for (var message : receive()) {
                     received.add(message.body());
@@ -125,7 +126,7 @@ final class OwnQueue {
             return admin.messagesIn(name) == 0;
         });
         if (!received.equals(held)) {
-            throw new FaultFailure("queue " + name + " held " + received + " and not " + held);
+            throw new FaultFailure("queue " + name + " held " + received + " instead of " + held);
         }
         held.clear();
     }

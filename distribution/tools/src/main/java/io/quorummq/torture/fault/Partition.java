@@ -26,8 +26,8 @@ final class Partition implements Fault {
 
     @Override
     public String about() {
-        return "the " + role.word() + " " + cut.words + ", until the two have served without it, and up to "
-                + max.toSeconds() + " s longer";
+        return "the " + role.word() + " " + cut.words
+                + ", until the other two have served clients without it and for up to " + max.toSeconds() + " s more";
     }
 
     @Override
@@ -47,7 +47,7 @@ final class Partition implements Fault {
         Waits.until(
                 ground,
                 Waits.WHOLE_MAX,
-                node + " still says that it leads",
+                node + " still reports that it is the leader",
                 () -> role != Role.LEADER || !node.isLeader());
         ground.pause(longer);
         ground.broken();
@@ -58,19 +58,19 @@ final class Partition implements Fault {
 
     /** Which way nothing gets through. */
     enum Cut {
-        BOTH_WAYS("", "and the others do not hear each other") {
+        BOTH_WAYS("", "is isolated from the other nodes in both directions") {
             @Override
             void make(NodeNetwork network) throws IOException {
                 network.cutOff();
             }
         },
-        INCOMING("-receives-nothing", "does not hear the others, which hear it") {
+        INCOMING("-receives-nothing", "can send to the other nodes but not receive from them") {
             @Override
             void make(NodeNetwork network) throws IOException {
                 network.dropIncoming();
             }
         },
-        OUTGOING("-sends-nothing", "is not heard by the others, which it hears") {
+        OUTGOING("-sends-nothing", "can receive from the other nodes but not send to them") {
             @Override
             void make(NodeNetwork network) throws IOException {
                 network.dropOutgoing();

@@ -22,8 +22,8 @@ final class PartitionPair implements Fault {
 
     @Override
     public String about() {
-        return "the leader and one follower do not hear each other, both hear the third, until all protocols"
-                + " were served and up to " + max.toSeconds() + " s longer";
+        return "the leader and one follower cannot reach each other but can both reach the third node, until"
+                + " all protocols have been served and for up to " + max.toSeconds() + " s more";
     }
 
     @Override

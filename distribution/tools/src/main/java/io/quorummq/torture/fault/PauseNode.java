@@ -25,7 +25,7 @@ final class PauseNode implements Fault {
     @Override
     public String about() {
         return "SIGSTOP of the " + role.word() + " for " + MIN.toSeconds() + " to " + max.toSeconds()
-                + " s, and SIGCONT";
+                + " s, followed by SIGCONT";
     }
 
     @Override

@@ -25,7 +25,7 @@ final class PowerCut implements Fault {
 
     @Override
     public String about() {
-        return extent.about() + " loses power, and all that was not fsynced";
+        return extent.about() + " loses power and all data that was not fsynced";
     }
 
     @Override
@@ -36,7 +36,7 @@ final class PowerCut implements Fault {
     @Override
     public void strike(Ground ground) throws Exception {
         var struck = extent.pick(ground);
-        ground.note("the power goes at %s"
+        ground.note("cutting the power of %s"
                 .formatted(struck.stream().map(LocalNode::label).toList()));
         ground.broken();
         atOnce(struck);
@@ -86,7 +86,7 @@ final class PowerCut implements Fault {
                 return List.of(Role.LEADER.draw(ground));
             }
         },
-        MAJORITY("a majority, the leader among it,", false) {
+        MAJORITY("a majority, including the leader,", false) {
             @Override
             List<LocalNode> pick(Ground ground) throws InterruptedException {
                 var leader = Role.LEADER.draw(ground);

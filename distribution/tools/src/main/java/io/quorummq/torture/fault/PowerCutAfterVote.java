@@ -26,7 +26,7 @@ final class PowerCutAfterVote implements Fault {
 
     @Override
     public String about() {
-        return "the leader is killed, and a follower loses power right after it voted for the next one";
+        return "the leader is killed, and a follower loses power right after voting for the new leader";
     }
 
     @Override
@@ -43,7 +43,7 @@ final class PowerCutAfterVote implements Fault {
                 .findFirst()
                 .orElseThrow();
         var later = ground.draw(CUT_MIN, CUT_MAX);
-        ground.note("%s is killed; the power goes at %s %d ms after its vote"
+        ground.note("%s is killed; %s loses power %d ms after its vote"
                 .formatted(leader.label(), voter.label(), later.toMillis()));
         ground.broken();
         voter.sync().cutPowerAfterVote(later);
@@ -91,10 +91,10 @@ final class PowerCutAfterVote implements Fault {
         var kept = Long.parseLong(properties.getProperty("term", "0"));
         ground.note(
                 counted == 0
-                        ? "the vote did not count before the power went"
-                        : "the vote counted in term %d, kept is term %d".formatted(counted, kept));
+                        ? "the vote was not counted before the power was cut"
+                        : "the vote was counted in term %d; the term on disk is %d".formatted(counted, kept));
         if (kept < counted) {
-            throw new FaultFailure("%s voted in term %d, and after a power cut it knows term %d only (%s)"
+            throw new FaultFailure("%s voted in term %d, but after a power cut its stored term is only %d (%s)"
                     .formatted(voter.label(), counted, kept, vote));
         }
     }

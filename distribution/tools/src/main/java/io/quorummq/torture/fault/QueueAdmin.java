@@ -42,7 +42,7 @@ final class QueueAdmin implements AutoCloseable {
 
     /** Returns when it is done, be it by a call whose answer was lost; fails when it cannot be done. */
     void perform(String what, Function<CmqClient, CompletableFuture<?>> action) throws Exception {
-        Waits.until(ground, DONE_MAX, what + " is not done", () -> {
+        Waits.until(ground, DONE_MAX, "'" + what + "' has not completed", () -> {
             try {
                 action.apply(cmq).get();
                 return true;
@@ -60,7 +60,7 @@ final class QueueAdmin implements AutoCloseable {
             return;
         }
         var command = Stream.concat(Stream.of("queue"), Stream.of(words)).toArray(String[]::new);
-        await(what + " is not done", unused -> {
+        await("'" + what + "' has not completed", unused -> {
             var cluster = ground.cluster();
             var outcome = cluster.command(cluster.awaitLeader(Waits.WHOLE_MAX), command);
             return outcome.isDone()
@@ -84,10 +84,10 @@ final class QueueAdmin implements AutoCloseable {
 
     /** Fails when a call is answered as if there were a queue of this name. */
     void requireMissing(String what, Function<CmqClient, CompletableFuture<?>> action) throws Exception {
-        await(what + " has no answer", unused -> {
+        await("'" + what + "' has not received a response", unused -> {
             try {
                 var answer = action.apply(cmq).get();
-                throw new FaultFailure(what + " is answered, though the queue is gone: " + answer);
+                throw new FaultFailure("'" + what + "' succeeded although the queue was deleted: " + answer);
             } catch (ExecutionException e) {
                 return e.getCause() instanceof CmqRefusal refusal && DONE_ALREADY.contains(refusal.code());
             }
@@ -97,7 +97,7 @@ final class QueueAdmin implements AutoCloseable {
     /** What a call answers; fails when it is refused. */
     <T> T answer(String what, Function<CmqClient, CompletableFuture<T>> call) throws Exception {
         var answers = new ArrayList<T>();
-        await(what + " has no answer", unused -> {
+        await("'" + what + "' has not received a response", unused -> {
             answers.add(call.apply(cmq).get());
             return true;
         });

@@ -20,7 +20,7 @@ final class Quiet implements Fault {
 
     @Override
     public String about() {
-        return "nothing, for " + length.toSeconds() + " s";
+        return "no fault, for " + length.toSeconds() + " s";
     }
 
     @Override

@@ -44,7 +44,7 @@ final class Replicas {
         empty(lost.data());
         var by = ground.cluster().awaitLeader(Waits.WHOLE_MAX);
         var command = commanded(ground, by, lost);
-        Waits.until(ground, REPLACED_MAX, "%s is not replaced".formatted(lost.label()), () -> {
+        Waits.until(ground, REPLACED_MAX, "%s has not been replaced".formatted(lost.label()), () -> {
             if (!lost.isAlive() && !command.isDone()) {
                 lost.start();
             }
@@ -52,7 +52,7 @@ final class Replicas {
         });
         var outcome = command.get();
         if (outcome.exitCode() != 0) {
-            throw new FaultFailure("cluster replace %s ended with %d: %s%s%n%s"
+            throw new FaultFailure("cluster replace %s exited with code %d: %s%s%n%s"
                     .formatted(lost.label(), outcome.exitCode(), outcome.out(), outcome.err(), lost.lastWords()));
         }
         ground.awaitWhole();

@@ -17,7 +17,7 @@ final class RollingRestart implements Fault {
 
     @Override
     public String about() {
-        return "SIGTERM to one node after the other, each started again and waited for";
+        return "SIGTERM to one node after another, waiting for each to restart";
     }
 
     @Override
@@ -40,7 +40,7 @@ final class RollingRestart implements Fault {
         var exitCode = node.awaitEnd(STOP_MAX);
         if (exitCode != 0) {
             throw new FaultFailure(
-                    node + " was asked to stop and ended with exit code " + exitCode + ": " + node.lastWords());
+                    node + " was stopped gracefully but exited with code " + exitCode + ": " + node.lastWords());
         }
         node.start();
     }

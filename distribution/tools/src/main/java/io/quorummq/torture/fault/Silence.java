@@ -17,8 +17,8 @@ final class Silence implements Fault {
 
     @Override
     public String about() {
-        return "consumers, then the leader, vanish without a word: what is sent to them or by them is dropped, until"
-                + " others have their messages, and all clients another leader";
+        return "all packets of some consumers, and then of the leader, are silently dropped, until their"
+                + " messages are redelivered to others and all clients have failed over";
     }
 
     @Override

@@ -30,7 +30,7 @@ final class SlowSync implements Fault {
     @Override
     public String about() {
         return "each fsync of a " + role.word() + " takes 20 to 100 ms"
-                + (role == Role.FOLLOWER ? "; confirms must come about as fast as before" : "");
+                + (role == Role.FOLLOWER ? "; the confirmation rate must stay about the same" : "");
     }
 
     @Override
@@ -51,13 +51,13 @@ final class SlowSync implements Fault {
         }
         for (int measurement = 1; ; measurement++) {
             var rates = new Rates(rate(ground), slowed(ground), rate(ground));
-            ground.note("confirms: " + rates);
+            ground.note("confirmations: " + rates);
             if (rates.slow >= RATE_KEPT_MIN * Math.min(rates.before, rates.after)) {
                 return;
             }
             if (measurement == MEASUREMENTS_MAX) {
-                throw new FaultFailure(
-                        "a slow follower slowed the confirms, %d times: %s".formatted(measurement, rates));
+                throw new FaultFailure("a slow follower reduced the confirmation rate in %d measurements: %s"
+                        .formatted(measurement, rates));
             }
         }
     }
@@ -66,7 +66,7 @@ final class SlowSync implements Fault {
     private double slowed(Ground ground) throws Exception {
         var node = role.draw(ground);
         var slow = ground.draw(SLOW_MIN, SLOW_MAX);
-        ground.note("%s needs %d ms more for each fsync".formatted(node.label(), slow.toMillis()));
+        ground.note("each fsync of %s is delayed by %d ms".formatted(node.label(), slow.toMillis()));
         ground.broken();
         double during;
         try {

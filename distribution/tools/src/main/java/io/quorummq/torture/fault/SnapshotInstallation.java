@@ -30,7 +30,8 @@ final class SnapshotInstallation implements Fault {
 
     @Override
     public String about() {
-        return "a follower is away for so long that it needs another's files; one of both is killed in the middle";
+        return "a follower is down for so long that it needs a snapshot transfer; it or the leader is killed"
+                + " during the transfer";
     }
 
     @Override
@@ -56,7 +57,7 @@ final class SnapshotInstallation implements Fault {
         }
         Replicas.awaitEqual(ground);
         if (installations(away) == installed) {
-            throw new FaultFailure("%s was away for long and came back without the files of another node:%n%s"
+            throw new FaultFailure("%s rejoined after a long downtime without a snapshot transfer:%n%s"
                     .formatted(away.label(), away.lastWords()));
         }
     }
@@ -71,7 +72,7 @@ final class SnapshotInstallation implements Fault {
         for (int added = 0; added < BALLAST_MEGABYTES_MAX && !isPurged(newest); added += BALLAST_MEGABYTES) {
             ballast.add(BALLAST_MEGABYTES);
         }
-        Waits.until(ground, PURGED_MAX, "the others' logs still reach back", () -> isPurged(newest));
+        Waits.until(ground, PURGED_MAX, "the other nodes have not purged their Raft logs", () -> isPurged(newest));
     }
 
     private static boolean isPurged(Map<LocalNode, Long> newest) throws IOException {
@@ -92,7 +93,9 @@ final class SnapshotInstallation implements Fault {
                 ground, BEGUN_MAX, () -> Files.exists(NodeFiles.of(away).installation()));
         var killed = ground.random().nextBoolean() ? away : ground.cluster().awaitLeader(Waits.WHOLE_MAX);
         ground.note("%s is killed %s"
-                .formatted(killed.label(), begun ? "while files travel to " + away.label() : "after files travelled"));
+                .formatted(
+                        killed.label(),
+                        begun ? "during the snapshot transfer to " + away.label() : "after the snapshot transfer"));
         ground.broken();
         killed.kill();
         killed.start();

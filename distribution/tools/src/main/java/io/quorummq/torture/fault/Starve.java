@@ -37,8 +37,8 @@ final class Starve implements Fault {
 
     @Override
     public String about() {
-        return "all nodes together have a quarter of a processor for " + length.toSeconds()
-                + " s; the leader changes once at most, and no client waits for more than " + WAIT_MAX.toSeconds()
+        return "all nodes share a quarter of a CPU for " + length.toSeconds()
+                + " s; the leader may change at most once, and no client may wait more than " + WAIT_MAX.toSeconds()
                 + " s";
     }
 
@@ -76,7 +76,7 @@ final class Starve implements Fault {
     private static void awaitRehearsals(Ground ground) throws Exception {
         ground.pause(REHEARSAL_BEGINS);
         for (var node : ground.cluster().nodes()) {
-            Waits.until(ground, Waits.WHOLE_MAX, node.label() + " still rehearses", () -> !rehearses(node));
+            Waits.until(ground, Waits.WHOLE_MAX, node.label() + " is still warming up", () -> !rehearses(node));
         }
     }
 
@@ -95,7 +95,7 @@ final class Starve implements Fault {
     private static long term(Ground ground) throws Exception {
         var latest = new AtomicLong();
         for (var node : ground.cluster().nodes()) {
-            Waits.until(ground, Waits.WHOLE_MAX, node.label() + " does not tell its term", () -> {
+            Waits.until(ground, Waits.WHOLE_MAX, node.label() + " has not reported its term", () -> {
                 try {
                     latest.accumulateAndGet((long) node.metric("quorummq_raft_term{"), Math::max);
                     return true;

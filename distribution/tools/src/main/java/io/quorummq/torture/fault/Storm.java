@@ -26,7 +26,7 @@ final class Storm implements Fault {
     @Override
     public String about() {
         return "for " + length.toSeconds() + " s, every " + CALM_MIN.toSeconds() + " to " + CALM_MAX.toSeconds()
-                + " s a node drawn by lot is killed, or started if it is down";
+                + " s a random node is killed, or started if it is down";
     }
 
     @Override

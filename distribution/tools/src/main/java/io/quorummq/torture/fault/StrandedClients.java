@@ -60,8 +60,8 @@ final class StrandedClients implements AutoCloseable {
             connected(library.getValue(), access).close();
             var took = Duration.ofNanos(System.nanoTime() - begun);
             if (took.compareTo(max) > 0) {
-                throw new FaultFailure("a first connection by " + library.getKey() + " past a silent host took "
-                        + took.toMillis() + " ms");
+                throw new FaultFailure("an initial " + library.getKey() + " connection took " + took.toMillis()
+                        + " ms to skip an unreachable host");
             }
         }
     }
@@ -95,8 +95,8 @@ final class StrandedClients implements AutoCloseable {
 
         void requireMessage(Duration max) throws JMSException {
             if (consumer.receive(max.toMillis()) == null) {
-                throw new FaultFailure("a client of queue " + queue + " got no message within " + max.toSeconds()
-                        + " s after its node had vanished");
+                throw new FaultFailure("a client of queue " + queue + " received no message within " + max.toSeconds()
+                        + " s after its node became unreachable");
             }
         }
     }

@@ -13,7 +13,7 @@ import java.util.random.RandomGenerator;
 /** Which of a node's files a bit is flipped in. */
 enum Target {
     /** Not in the last entries: what is damaged there cannot be told from a write that a power cut tore. */
-    LOG("the log", true) {
+    LOG("the Raft log", true) {
         @Override
         FlippedBit flip(NodeFiles files, RandomGenerator random) throws IOException {
             var segments = files.segments();
@@ -26,7 +26,7 @@ enum Target {
             return FlippedBit.in(segment, random.nextLong(HEADER, written * 3 / 4), random.nextInt(Byte.SIZE));
         }
     },
-    MANIFEST("the table of the newest checkpoint", false) {
+    MANIFEST("the newest checkpoint manifest", false) {
         @Override
         FlippedBit flip(NodeFiles files, RandomGenerator random) throws IOException {
             var manifests = files.manifests();
@@ -35,7 +35,7 @@ enum Target {
         }
     },
     /** Of what was written before the last checkpoint: what is later is written again from the log at the start. */
-    DATA("the files of the queues", false) {
+    DATA("the queue data files", false) {
         @Override
         FlippedBit flip(NodeFiles files, RandomGenerator random) throws IOException {
             var manifests = files.manifests();

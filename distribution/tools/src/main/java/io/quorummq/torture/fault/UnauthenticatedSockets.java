@@ -40,14 +40,14 @@ final class UnauthenticatedSockets implements AutoCloseable {
             }
             forgetClosed();
             if (open.size() > OPEN_MAX) {
-                throw new FaultFailure(node.label() + " keeps " + open.size() + " connections without a login open");
+                throw new FaultFailure(node.label() + " keeps " + open.size() + " unauthenticated connections open");
             }
             if (open.size() > mostOpen) {
                 mostOpen = open.size();
                 sinceGrowth = 0;
             }
         }
-        return "%d connections without a login, of which the leader kept at most %d open".formatted(opened, mostOpen);
+        return "%d unauthenticated connections, of which the leader kept at most %d open".formatted(opened, mostOpen);
     }
 
     /** Waits for the node to respond or to close the connection, so that none is counted while it waits to be accepted. */

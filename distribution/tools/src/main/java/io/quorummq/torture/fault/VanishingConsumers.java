@@ -84,7 +84,7 @@ final class VanishingConsumers {
     private static void require(boolean hasCome, String queue) {
         if (!hasCome) {
             throw new FaultFailure(
-                    "a message of queue " + queue + " has not come within " + COMES_AGAIN_MAX.toSeconds() + " s");
+                    "no message was received from queue " + queue + " within " + COMES_AGAIN_MAX.toSeconds() + " s");
         }
     }
 

@@ -37,7 +37,7 @@ final class Waits {
         until(
                 ground,
                 WHOLE_MAX,
-                "%s still runs, though %s:%n%s".formatted(node.label(), why, node.lastWords()),
+                "%s is still running although %s:%n%s".formatted(node.label(), why, node.lastWords()),
                 () -> !node.isAlive());
         return node.exitCode().orElseThrow();
     }

@@ -23,7 +23,8 @@ final class Wipe implements Fault {
 
     @Override
     public String about() {
-        return "the data of a " + role.word() + " are gone; it must refuse to start, is replaced, and leads then";
+        return "the data of a " + role.word()
+                + " is deleted; the node must refuse to start, is replaced, and then becomes the leader";
     }
 
     @Override
@@ -34,7 +35,7 @@ final class Wipe implements Fault {
     @Override
     public void strike(Ground ground) throws Exception {
         var node = role.draw(ground);
-        ground.note("the data of %s are gone".formatted(node.label()));
+        ground.note("deleting the data of %s".formatted(node.label()));
         ground.broken();
         node.kill();
         Replicas.empty(node.data());
@@ -48,11 +49,12 @@ final class Wipe implements Fault {
 
     private static void requireRefusal(Ground ground, LocalNode node) throws Exception {
         node.start();
-        var exitCode = Waits.end(ground, node, "its data are gone");
+        var exitCode = Waits.end(ground, node, "its data was deleted");
         var command = "quorummq cluster replace " + node.label();
         if (exitCode == 0 || !node.lastWords().contains(command)) {
-            throw new FaultFailure("%s lost its data, was started and ended with %d, not naming \"%s\":%n%s"
-                    .formatted(node.label(), exitCode, command, node.lastWords()));
+            throw new FaultFailure(
+                    "%s was started without its data and exited with code %d without suggesting \"%s\":%n%s"
+                            .formatted(node.label(), exitCode, command, node.lastWords()));
         }
     }
 }

@@ -21,7 +21,7 @@ final class Aliens {
 
     private static String story(String by, String text, long now) {
         var shown = text.length() > TEXT_SHOWN_MAX ? text.substring(0, TEXT_SHOWN_MAX) + "..." : text;
-        return shown + ": " + by + " received " + now / 1_000_000 + " (ms), " + text.length() + " letters";
+        return shown + ": " + by + " received " + now / 1_000_000 + " (ms), " + text.length() + " characters";
     }
 
     List<String> unexpected() {

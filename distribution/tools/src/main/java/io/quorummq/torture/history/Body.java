@@ -23,7 +23,8 @@ public final class Body {
     /** A body of ASCII of this length, or a few letters longer where the name needs them. */
     public static String of(String name, int length) {
         if (length > BODY_LENGTH_MAX || name.isEmpty() || name.indexOf(END_OF_NAME) >= 0) {
-            throw new IllegalArgumentException("no body of " + length + " letters for a message named " + name);
+            throw new IllegalArgumentException(
+                    "cannot create a body of " + length + " characters for a message named " + name);
         }
         var padding = Math.max(0, length - CHECKSUM_LENGTH - name.length() - 1);
         var from = Math.floorMod(name.hashCode(), BODY_LENGTH_MAX);

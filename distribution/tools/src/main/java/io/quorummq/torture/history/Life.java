@@ -80,7 +80,7 @@ final class Life {
 
     synchronized void withdrawn(long now) {
         if (is(ACKNOWLEDGED)) {
-            throw new Contradiction("a message that was acknowledged is rolled back no more");
+            throw new Contradiction("an acknowledged message cannot be rolled back");
         }
         set(true, WITHDRAWN);
         answered = now;
@@ -121,7 +121,8 @@ final class Life {
     private Reception latest(String name, String by, Predicate<Reception> wanted, Predicate<Reception> otherwise) {
         return latest(by, wanted)
                 .or(() -> latest(by, otherwise))
-                .orElseThrow(() -> new Contradiction(by + " speaks of " + name + ", which it did not receive"));
+                .orElseThrow(() ->
+                        new Contradiction(by + " reported an operation on " + name + ", which it did not receive"));
     }
 
     private Optional<Reception> latest(String by, Predicate<Reception> wanted) {
@@ -221,13 +222,13 @@ final class Life {
             story.append(" due ").append(due / 1_000_000);
         }
         if (is(ONCE)) {
-            story.append(" with a duplicate id");
+            story.append(" with a duplicate detection ID");
         }
         if (transaction != null) {
             story.append(" in transaction ").append(transaction.name());
         }
         if (isSentTwice(disturbances)) {
-            story.append(", maybe sent twice");
+            story.append(", possibly sent twice");
         }
         var receptions = receptions();
         for (int i = receptions.size() - 1; i >= 0; i--) {

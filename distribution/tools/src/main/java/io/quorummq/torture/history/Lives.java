@@ -28,7 +28,7 @@ final class Lives {
 
     /** What became of a message that its own sender speaks of. */
     Life get(String name) {
-        return find(name).orElseThrow(() -> new Contradiction("nobody began to send " + name));
+        return find(name).orElseThrow(() -> new Contradiction("no send was recorded for " + name));
     }
 
     /** Each message with its name, those of a producer in their order. */

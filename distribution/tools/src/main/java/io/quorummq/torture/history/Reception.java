@@ -140,12 +140,12 @@ final class Reception {
 
     /** For whoever has to find out why. */
     void tell(StringBuilder story) {
-        story.append("; ").append(by).append(" asked ").append(millis(asked));
+        story.append("; ").append(by).append(" requested ").append(millis(asked));
         story.append(" received ").append(millis(answered));
         tell(story, leasedUntil == IN_SESSION ? NEVER : leasedUntil, " leased at least until ");
-        tell(story, releasing, " gave it back ");
+        tell(story, releasing, " released ");
         tell(story, deleting, " deleting ");
-        tell(story, deleted, isRefused ? " refused " : " deleted ");
+        tell(story, deleted, isRefused ? " delete rejected " : " deleted ");
     }
 
     private static void tell(StringBuilder story, long time, String what) {

@@ -27,8 +27,8 @@ public record Sent(
     /** Refuses what could not be told apart from another message. */
     public Sent {
         if (producer.isEmpty() || sequence < 0 || delay.isNegative() || earlyMax.isNegative()) {
-            throw new IllegalArgumentException(
-                    "no message: " + producer + BEFORE_SEQUENCE + sequence + " in " + delay + " less " + earlyMax);
+            throw new IllegalArgumentException("invalid message: " + producer + BEFORE_SEQUENCE + sequence
+                    + " with delay " + delay + " and tolerance " + earlyMax);
         }
     }
 

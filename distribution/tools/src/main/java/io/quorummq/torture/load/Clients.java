@@ -68,7 +68,7 @@ final class Clients implements AutoCloseable {
 
     private JmsLink link(Protocol protocol) {
         return switch (protocol) {
-            case HTTP -> throw new IllegalArgumentException("there is no JMS over HTTP");
+            case HTTP -> throw new IllegalArgumentException("JMS is not available over HTTP");
             case CORE -> new JmsLink(core, access.credential(), interruptions);
             case AMQP -> amqp();
             case OPENWIRE -> new JmsLink(openWire, access.credential(), interruptions);

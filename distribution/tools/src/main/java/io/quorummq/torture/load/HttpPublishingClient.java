@@ -49,7 +49,8 @@ final class HttpPublishingClient implements SendingClient {
 
     @Override
     public void sendOnce(String body, String id) {
-        throw new UnsupportedOperationException("CMQ knows duplicate ids of messages to queues alone");
+        throw new UnsupportedOperationException(
+                "CMQ supports duplicate detection IDs only for messages sent to queues");
     }
 
     /** The next call goes to another node already. */

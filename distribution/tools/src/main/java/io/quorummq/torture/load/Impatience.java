@@ -52,7 +52,7 @@ final class Impatience<C> implements AutoCloseable {
     <T> T ask(Question<C, T> question) throws Exception {
         var client = idle.poll(FIRST_ANSWER_MAX.toNanos(), TimeUnit.NANOSECONDS);
         if (client == null) {
-            throw new TimeoutException("all " + clients.size() + " connections wait for answers");
+            throw new TimeoutException("all " + clients.size() + " connections are waiting for responses");
         }
         var max = connected.contains(client) ? ANSWER_MAX : FIRST_ANSWER_MAX;
         var answer = CompletableFuture.supplyAsync(() -> answer(client, question), waiting);

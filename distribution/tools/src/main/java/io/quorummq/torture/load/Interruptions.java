@@ -25,7 +25,8 @@ public record Interruptions(Runnable interrupted) {
         } else if (connection instanceof JmsConnection amqp) {
             amqp.addConnectionListener(new ToAmqp(interrupted));
         } else if (!ClassicClient.onInterruption(connection, interrupted)) {
-            throw new IllegalArgumentException("cannot tell when this loses its node: " + connection.getClass());
+            throw new IllegalArgumentException(
+                    "cannot detect interruptions for connections of " + connection.getClass());
         }
     }
 

@@ -53,7 +53,7 @@ final class JmsLink implements AutoCloseable {
         var before = losses.get();
         session.commit();
         if (losses.get() != before && ClassicClient.isOneOf(session)) {
-            throw new JMSException("committed, maybe without acknowledgements: the connection was lost meanwhile");
+            throw new JMSException("the connection was lost during the commit, which may have omitted acknowledgments");
         }
     }
 

@@ -105,7 +105,7 @@ final class JmsReceivingClient implements ReceivingClient {
 
     private Session connected() throws JMSException {
         if (session == null) {
-            throw new IllegalStateException("nothing was received, or the connection was lost since");
+            throw new IllegalStateException("nothing was received, or the connection has been lost since then");
         }
         return session;
     }

@@ -242,13 +242,16 @@ public final class Load implements AutoCloseable {
         while (!left().isEmpty() || shift.sinceReceived().compareTo(QUIET) < 0) {
             consumers.requireNoDeaths();
             if (shift.sinceReceived().compareTo(STUCK) > 0 && shift.reconnections() == 0) {
-                failures.add("drain", new LoadFailure("consumers hold back " + left() + " and make new connections"));
+                failures.add(
+                        "drain",
+                        new LoadFailure("reconnecting the consumers because these messages are not being delivered: "
+                                + left()));
                 shift.reconnect();
             }
             if (nanoTime.getAsLong() - end > 0) {
-                throw new LoadFailure("after " + max.toSeconds() + " s the queues still count " + left()
-                        + ", and the last message came " + shift.sinceReceived().toMillis() + " ms ago; last failures: "
-                        + lastFailures());
+                throw new LoadFailure("after " + max.toSeconds() + " s the queues still report " + left()
+                        + ", and the last message was received "
+                        + shift.sinceReceived().toMillis() + " ms ago; last failures: " + lastFailures());
             }
             consumers.pause(DRAIN_POLL_NANOS);
         }
@@ -270,8 +273,8 @@ public final class Load implements AutoCloseable {
         var again = rewinding.takeAll();
         var missing = history.missing(names::isOfOrdered, again);
         if (!missing.isEmpty()) {
-            throw new LoadFailure(missing.size() + " acknowledged messages did not come again after a rewind, such as "
-                    + missing.get(0));
+            throw new LoadFailure(missing.size()
+                    + " acknowledged messages were not redelivered after a rewind, such as " + missing.get(0));
         }
         return again.size();
     }
@@ -294,7 +297,7 @@ public final class Load implements AutoCloseable {
             throw e;
         } catch (Exception e) {
             failures.add("count", e);
-            return Map.of("unknown", "not answered");
+            return Map.of("unknown", "no response");
         }
     }
 

@@ -29,14 +29,15 @@ public record LoadSettings(
     public LoadSettings {
         if (bodyLength < BODY_LENGTH_MIN) {
             throw new IllegalArgumentException(
-                    "bodyLength=" + bodyLength + ", allowed: " + BODY_LENGTH_MIN + " and more");
+                    "bodyLength=" + bodyLength + ", allowed: " + BODY_LENGTH_MIN + " or more");
         }
         if (sendersPerProtocol < 1 || delayedPerProtocol < 1) {
             throw new IllegalArgumentException("sendersPerProtocol=" + sendersPerProtocol + ", delayedPerProtocol="
-                    + delayedPerProtocol + ", allowed: 1 and more");
+                    + delayedPerProtocol + ", allowed: 1 or more");
         }
         if (delaySecondsMin < 1 || delaySecondsMax < delaySecondsMin) {
-            throw new IllegalArgumentException("delays from " + delaySecondsMin + " to " + delaySecondsMax + " s");
+            throw new IllegalArgumentException(
+                    "invalid delay range: " + delaySecondsMin + " to " + delaySecondsMax + " s");
         }
         if (!(ratePerSecond > 0)) {
             throw new IllegalArgumentException("ratePerSecond=" + ratePerSecond + ", allowed: more than 0");

@@ -43,13 +43,14 @@ record Mix(
 
     Mix {
         if (once < 0 || together < 0 || withdrawn < 0 || once + together + withdrawn > 100) {
-            throw new IllegalArgumentException("percents " + once + ", " + together + ", " + withdrawn);
+            throw new IllegalArgumentException("invalid percentages: " + once + ", " + together + ", " + withdrawn);
         }
         if (togetherMax < 2) {
-            throw new IllegalArgumentException("togetherMax=" + togetherMax + ", allowed: 2 and more");
+            throw new IllegalArgumentException("togetherMax=" + togetherMax + ", allowed: 2 or more");
         }
         if (once > 0 && delaySecondsMax > 0) {
-            throw new IllegalArgumentException("what is repeated until it is acknowledged has no delay");
+            throw new IllegalArgumentException(
+                    "sends that are retried until they are acknowledged cannot have a delay");
         }
     }
 }

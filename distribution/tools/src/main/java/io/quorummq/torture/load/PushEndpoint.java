@@ -60,7 +60,7 @@ final class PushEndpoint implements AutoCloseable {
     /** Where the messages of this subscription go. */
     String addressOf(Subscription subscription) {
         if (server == null) {
-            throw new IllegalStateException("not open");
+            throw new IllegalStateException("the push endpoint is not open");
         }
         var address = server.getAddress();
         return "http://" + address.getHostString() + ":" + address.getPort() + "/" + subscription.label();

@@ -72,7 +72,7 @@ final class Queues {
             if (counts.activeMessages() + counts.inactiveMessages() + counts.delayedMessages() != 0) {
                 left.put(
                         queue,
-                        counts.activeMessages() + " visible, " + counts.inactiveMessages() + " received, "
+                        counts.activeMessages() + " visible, " + counts.inactiveMessages() + " leased, "
                                 + counts.delayedMessages() + " delayed");
             }
         }

@@ -119,7 +119,7 @@ public final class Silences {
     private Watch watch(Protocol protocol) {
         var watch = watches.get(protocol);
         if (watch == null) {
-            throw new IllegalStateException("no watch over " + protocol);
+            throw new IllegalStateException("protocol " + protocol + " is not tracked");
         }
         return watch;
     }

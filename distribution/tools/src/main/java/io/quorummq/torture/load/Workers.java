@@ -67,7 +67,7 @@ final class Workers {
         var hanging = threads.stream().filter(Thread::isAlive).toList();
         if (!hanging.isEmpty()) {
             throw new LoadFailure(hanging.stream()
-                    .map(thread -> "client " + thread.getName() + " hangs, " + stopMax.toSeconds()
+                    .map(thread -> "client " + thread.getName() + " is still running " + stopMax.toSeconds()
                             + " s after it was told to stop" + at(thread.getStackTrace()))
                     .collect(Collectors.joining("\n")));
         }

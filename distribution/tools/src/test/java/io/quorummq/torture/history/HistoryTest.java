@@ -39,7 +39,7 @@ final class HistoryTest extends HistoryScenario {
         assertBroken(Breach.LOST, "a-0");
         assertThatThrownBy(() -> history.verdict().requireSound())
                 .hasMessageContaining(
-                        "1 acknowledged and never received:\n  a-0: sending 0 acknowledged 0 (ms)\n(2 messages,");
+                        "1 acknowledged but never received:\n  a-0: sending 0 acknowledged 0 (ms)\n(2 messages,");
     }
 
     @Test
@@ -502,8 +502,9 @@ final class HistoryTest extends HistoryScenario {
         send("a-0");
         pull("x", "a-0");
 
-        assertThatThrownBy(() -> history.deleting("y", List.of("a-0"))).hasMessageContaining("y speaks of a-0");
-        assertThatThrownBy(() -> history.acknowledged("a-1")).hasMessageContaining("nobody began to send a-1");
+        assertThatThrownBy(() -> history.deleting("y", List.of("a-0")))
+                .hasMessageContaining("y reported an operation on a-0");
+        assertThatThrownBy(() -> history.acknowledged("a-1")).hasMessageContaining("no send was recorded for a-1");
     }
 
     @Test
@@ -512,7 +513,7 @@ final class HistoryTest extends HistoryScenario {
 
         assertThat(history.verdict().count(Breach.LOST)).isEqualTo(20);
         assertThat(history.verdict().complaint())
-                .contains("20 acknowledged and never received:\n  a-0: ")
+                .contains("20 acknowledged but never received:\n  a-0: ")
                 .contains("\n  ...\n");
     }
 }

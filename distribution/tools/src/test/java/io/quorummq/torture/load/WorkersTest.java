@@ -38,7 +38,7 @@ final class WorkersTest {
 
         assertThatThrownBy(workers::stop)
                 .isInstanceOf(LoadFailure.class)
-                .hasMessageContaining("torture-one hangs")
+                .hasMessageContaining("torture-one is still running")
                 .hasMessageContaining("Thread");
         workers.interrupt();
     }

@@ -4,7 +4,7 @@ package io.quorummq.core;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The log of what people delete, move and allow. */
+/** Writes the audit log, which records user actions that delete or move data or grant access. */
 public final class Audit {
     private static final Logger LOG = LoggerFactory.getLogger("io.quorummq.audit");
     private static final int USER_LENGTH_MAX = 200;
@@ -12,7 +12,10 @@ public final class Audit {
 
     private Audit() {}
 
-    /** One line, whatever the texts hold. */
+    /**
+     * Writes one audit entry. The user name and the text are sanitized and truncated, so the entry is always a single
+     * line.
+     */
     public static void log(String user, String what) {
         LOG.info("{}: {}", OneLine.of(user, USER_LENGTH_MAX), OneLine.of(what, TEXT_LENGTH_MAX));
     }

@@ -2,8 +2,8 @@
 package io.quorummq.core;
 
 /**
- * Every refusal a CMQ caller can see: the code, the module code and the text of the CMQ error table, its spelling
- * included, because applications match on it.
+ * The errors that a CMQ caller can receive. Each has the code, module code and text of CMQ's error table. The texts
+ * keep CMQ's spelling mistakes because applications match on them.
  */
 public enum CmqError {
     SUCCESS(0, 0, ""),
@@ -106,47 +106,49 @@ public enum CmqError {
         this.text = text;
     }
 
-    /** The {@code code} member of the answer. */
+    /** Returns the {@code code} member of the response. */
     public int code() {
         return code;
     }
 
-    /** The number in parentheses that begins the {@code message} member. */
+    /** Returns the module code, which appears in parentheses at the start of the {@code message} member. */
     public int moduleCode() {
         return moduleCode;
     }
 
-    /** Whether an answer with this code says that the caller is too fast, and may try again. */
+    /** Returns whether a response code means that the caller was throttled and may retry. */
     public static boolean isThrottling(int code) {
         return code == THROTTLED.code || code == INTERFACE_FREQUENCY.code;
     }
 
-    /** This refusal in CMQ's own words, for texts that name no parameter. */
+    /** Creates an exception with CMQ's unmodified text. Use this for texts that have no parameter placeholder. */
     public CmqException exception() {
         return new CmqException(this, text);
     }
 
     /**
-     * This refusal for a parameter: the parameter's name fills the text where it has a place for it, and name and value
-     * follow the text, so that CMQ's own words stay a prefix of the message.
+     * Creates an exception for an invalid parameter. The parameter name replaces the text's placeholder, if there is
+     * one. The name and value are appended, so that CMQ's text remains a prefix of the message.
      */
     public CmqException because(String parameter, Object value) {
         return new CmqException(this, text.formatted(parameter) + " (" + parameter + "=" + shortened(value) + ")");
     }
 
-    /** As {@link #because(String, Object)}, with what would have been allowed. */
+    /** Creates an exception like {@link #because(String, Object)} that also lists the allowed values. */
     public CmqException because(String parameter, Object value, String allowed) {
         return new CmqException(
                 this,
                 text.formatted(parameter) + " (" + parameter + "=" + shortened(value) + ", allowed: " + allowed + ")");
     }
 
-    /** This error followed by an explanation that the broker wrote, which is not shortened. */
+    /**
+     * Creates an exception whose text is followed by an explanation from the broker. The explanation is not truncated.
+     */
     public CmqException explained(String explanation) {
         return new CmqException(this, text + " (" + explanation + ")");
     }
 
-    /** This refusal with one name in its text, e.g. the parameter that is missing. */
+    /** Creates an exception whose text includes a name, such as that of a missing parameter. */
     public CmqException naming(String name) {
         return new CmqException(
                 this, text.contains("%s") ? text.formatted(shortened(name)) : text + " (" + shortened(name) + ")");

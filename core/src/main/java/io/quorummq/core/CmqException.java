@@ -1,22 +1,22 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core;
 
-/** A refusal that a client gets to see; the only exception that callers should expect. */
+/** An error that is reported to a client. This is the only exception that callers should expect. */
 public final class CmqException extends RuntimeException {
     private final CmqError error;
 
     CmqException(CmqError error, String text) {
-        // Without a stack trace: "no message" is answered thousands of times a second, and is nobody's bug.
+        // Omit the stack trace: "no message" is returned thousands of times per second and does not indicate a bug.
         super(text, null, false, false);
         this.error = error;
     }
 
-    /** Which refusal of the table this is. */
+    /** Returns the entry of CMQ's error table that this exception reports. */
     public CmqError error() {
         return error;
     }
 
-    /** The text as CMQ sends it: {@code (moduleCode)text}. */
+    /** Returns the error text in the format that CMQ sends: {@code (moduleCode)text}. */
     public String message() {
         return "(" + error.moduleCode() + ")" + getMessage();
     }

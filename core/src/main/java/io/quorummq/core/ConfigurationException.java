@@ -1,14 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core;
 
-/** A setting that cannot be used; the message is one line that names the setting, its value and what is allowed. */
+/**
+ * Thrown when a setting is invalid. The message is a single line that names the setting, its value and the allowed
+ * values.
+ */
 public final class ConfigurationException extends RuntimeException {
-    /** A refusal that needs no cause to be understood. */
+    /** Creates an exception without a cause. */
     public ConfigurationException(String message) {
         super(message);
     }
 
-    /** A refusal whose cause is worth keeping for the log. */
+    /** Creates an exception with a cause that is worth logging. */
     public ConfigurationException(String message, Throwable cause) {
         super(message, cause);
     }

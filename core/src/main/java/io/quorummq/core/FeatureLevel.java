@@ -2,23 +2,27 @@
 package io.quorummq.core;
 
 /**
- * The feature level of the cluster: what every node that may become the leader can read. Code that stores or sends anything that an
- * earlier version cannot read calls {@link #allows} first, and behaves like the earlier version until it returns true.
+ * The feature level of the cluster, which identifies the data formats that every potential leader can read. Code that
+ * stores or sends anything an earlier version cannot read must call {@link #allows} first, and must behave like the
+ * earlier version until it returns true.
  */
 @FunctionalInterface
 public interface FeatureLevel {
-    /** Credentials may have roles and a second key. */
+    /** The level at which credentials may have roles and a second key. */
     int ROLES = 2;
 
-    /** CMQ's topics and subscriptions, message replay, tenants, rate limits and half messages. */
+    /** The level that adds CMQ topics and subscriptions, message replay, tenants, rate limits and half messages. */
     int TOPICS = 3;
 
-    /** MQTT sessions have owners; decision 19 lists everything that this level stores. */
+    /** The level at which MQTT sessions have owners. Decision 19 lists everything that this level stores. */
     int OWNERSHIP = 4;
 
     /** The level of a broker that does not share its data with nodes of another version. */
     FeatureLevel LATEST = needed -> true;
 
-    /** Whether the cluster has reached this level. Once true, it stays true. Cheap enough to call for each message. */
+    /**
+     * Returns whether the cluster has reached the given level. Once true, the result stays true. The call is cheap
+     * enough to make for every message.
+     */
     boolean allows(int needed);
 }

@@ -4,15 +4,17 @@ package io.quorummq.core;
 import java.time.Duration;
 
 /**
- * CMQ's bounds, in the wider of the values that its two documented generations name; the longest delay is wider than both.
+ * The limits of the CMQ API. Where CMQ's two documented generations differ, the more permissive value applies; the
+ * maximum delay exceeds both.
  *
- * @param queues most governed queues; queues that only JMS or AMQP use are not counted
- * @param batchMessages most messages of one batch call
- * @param batchBytes most bytes of all bodies of one batch send together
- * @param messageBytes the greatest maxMsgSize of a queue, and most bytes of one body on a queue that CMQ does not govern
- * @param delay the longest delaySeconds of a send
- * @param deadLetterSources most queues that share one dead-letter queue
- * @param strictNames whether new queues obey the older grammar of names, which has no underscore
+ * @param queues the maximum number of governed queues; queues used only through JMS or AMQP are not counted
+ * @param batchMessages the maximum number of messages in a batch call
+ * @param batchBytes the maximum total size of the bodies in a batch send, in bytes
+ * @param messageBytes the upper limit for a queue's maxMsgSize, and the maximum body size on a queue that CMQ does
+ *     not govern, in bytes
+ * @param delay the maximum delaySeconds of a send
+ * @param deadLetterSources the maximum number of queues that can share a dead-letter queue
+ * @param strictNames whether new queues must follow the older naming rules, which do not allow underscores
  */
 public record Limits(
         int queues,
@@ -25,10 +27,10 @@ public record Limits(
     /** The smallest maxMsgSize that a queue can have. */
     public static final int MESSAGE_BYTES_MIN = 1024;
 
-    /** What holds when nothing is configured. */
+    /** The default limits. */
     public static final Limits DEFAULT = new Limits(1000, 16, 1 << 20, 1 << 20, Duration.ofDays(365), 6, false);
 
-    /** Refuses bounds that contradict each other. */
+    /** Validates the limits. */
     public Limits {
         if (queues < 1 || batchMessages < 1 || deadLetterSources < 1 || batchBytes < 1) {
             throw new IllegalArgumentException(
@@ -43,22 +45,22 @@ public record Limits(
         }
     }
 
-    /** These bounds with another longest delay. */
+    /** Returns a copy with the given maximum delay. */
     public Limits withDelay(Duration longest) {
         return new Limits(queues, batchMessages, batchBytes, messageBytes, longest, deadLetterSources, strictNames);
     }
 
-    /** These bounds with another greatest number of queues. */
+    /** Returns a copy with the given maximum number of queues. */
     public Limits withQueues(int most) {
         return new Limits(most, batchMessages, batchBytes, messageBytes, delay, deadLetterSources, strictNames);
     }
 
-    /** These bounds with another greatest body. */
+    /** Returns a copy with the given maximum body size. */
     public Limits withMessageBytes(int most) {
         return new Limits(queues, batchMessages, batchBytes, most, delay, deadLetterSources, strictNames);
     }
 
-    /** These bounds with the older or the newer grammar of names. */
+    /** Returns a copy that uses the older (strict) or the newer naming rules. */
     public Limits withStrictNames(boolean strict) {
         return new Limits(queues, batchMessages, batchBytes, messageBytes, delay, deadLetterSources, strict);
     }

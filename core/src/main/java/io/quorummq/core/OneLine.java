@@ -3,13 +3,16 @@ package io.quorummq.core;
 
 import java.util.regex.Pattern;
 
-/** Text from outside, fit for one line of a message or a log: it cannot look like a further line, nor hide what follows. */
+/**
+ * Sanitizes untrusted text for use in a single line of an error message or log. The result cannot forge another line or
+ * hide the text that follows it.
+ */
 public final class OneLine {
     private static final Pattern INVISIBLE = Pattern.compile("[\\p{C}\\p{Zl}\\p{Zp}]");
 
     private OneLine() {}
 
-    /** The text with a question mark for each character that does not show, and shortened. */
+    /** Replaces each non-printable character with a question mark and truncates the text to the given length. */
     public static String of(String text, int charactersMax) {
         var visible = INVISIBLE.matcher(text).replaceAll("?");
         return visible.length() <= charactersMax ? visible : visible.substring(0, charactersMax) + "…";

@@ -7,9 +7,9 @@ import java.util.OptionalInt;
 import java.util.function.Function;
 
 /**
- * A page of a list, as CMQ's list actions answer it.
+ * One page of results from a CMQ list action.
  *
- * @param total how many match, on all pages together
+ * @param total the number of matching items across all pages
  */
 public record Page<T>(int total, List<T> items) {
     /** Copies the list. */
@@ -18,15 +18,15 @@ public record Page<T>(int total, List<T> items) {
     }
 
     /**
-     * Which part of which list a caller asks for.
+     * The filter and range that a caller requests from a list action.
      *
-     * @param searchWord part of the name, without regard to case; empty for all
+     * @param searchWord a case-insensitive substring of the name, or empty to match all items
      */
     public record Query(String searchWord, int offset, int limit) {
         private static final int LIMIT_DEFAULT = 20;
         private static final int LIMIT_MAX = 50;
 
-        /** Refuses with 4000/10350 a negative offset and a limit that is not 1 to 50. */
+        /** Rejects a negative offset, or a limit outside 1 to 50, with error 4000/10350. */
         public Query {
             if (offset < 0) {
                 throw CmqError.OUT_OF_RANGE.because("offset", offset, "0 or more");
@@ -36,12 +36,12 @@ public record Page<T>(int total, List<T> items) {
             }
         }
 
-        /** The query with CMQ's defaults where the caller gave nothing: from the first, 20 of them. */
+        /** Creates a query that uses CMQ's defaults for omitted values: offset 0 and limit 20. */
         public static Query of(String searchWord, OptionalInt offset, OptionalInt limit) {
             return new Query(searchWord, offset.orElse(0), limit.orElse(LIMIT_DEFAULT));
         }
 
-        /** The page that is asked for, of all that there are. */
+        /** Filters the complete list and returns the requested page. */
         public <T> Page<T> of(List<T> all, Function<T, String> name) {
             var word = searchWord.toLowerCase(Locale.ROOT);
             var matches = all.stream()

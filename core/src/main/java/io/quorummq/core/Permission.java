@@ -1,17 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core;
 
-/** What a caller must be allowed to do with a queue or a topic. */
+/** A permission that a caller needs for an operation on a queue or topic. */
 public enum Permission {
     SEND,
-    /** Deleting messages as well. */
+    /** Allows receiving and deleting messages. */
     RECEIVE,
-    /** Reading messages that stay. */
+    /** Allows reading messages without consuming them. */
     BROWSE,
     CREATE,
-    /** Its attributes. */
+    /** Allows changing the attributes of the queue or topic. */
     CHANGE,
     DELETE,
-    /** That there is such a queue, and how many messages it has. */
+    /** Allows seeing that a queue exists and how many messages it has. */
     SEE
 }

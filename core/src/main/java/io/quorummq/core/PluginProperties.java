@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.TreeSet;
 
 /**
- * Reads the properties of one {@code <broker-plugin>} of {@code broker.xml} one by one, and remembers which keys there are. A blank
- * property counts as not set; what cannot be used is refused with a {@link ConfigurationException} that names it.
+ * Reads the properties of a {@code <broker-plugin>} element in {@code broker.xml} and tracks which keys are known. A
+ * blank property is treated as unset. An invalid value causes a {@link ConfigurationException} that names the property.
  */
 public final class PluginProperties {
     private final String plugin;
@@ -27,7 +27,7 @@ public final class PluginProperties {
         return Optional.ofNullable(values.get(key)).map(String::strip).filter(value -> !value.isEmpty());
     }
 
-    /** What stands between the commas. */
+    /** Returns the non-empty items of a comma-separated list. */
     public List<String> list(String key) {
         return text(key).stream()
                 .flatMap(value -> Arrays.stream(value.split(",", -1)))
@@ -36,7 +36,7 @@ public final class PluginProperties {
                 .toList();
     }
 
-    /** Both bounds are allowed. */
+    /** Returns a long property, or the default if it is unset. Both bounds are inclusive. */
     public long number(String key, long usual, long min, long max) {
         var value = text(key);
         if (value.isEmpty()) {
@@ -54,12 +54,12 @@ public final class PluginProperties {
         throw new ConfigurationException(refusal(key, value.get(), allowed));
     }
 
-    /** Both bounds are allowed. */
+    /** Returns an int property, or the default if it is unset. Both bounds are inclusive. */
     public int integer(String key, int usual, int min, int max) {
         return (int) number(key, usual, min, max);
     }
 
-    /** Both bounds are allowed. */
+    /** Returns a duration given in seconds, or the default if it is unset. Both bounds are inclusive. */
     public Duration seconds(String key, Duration usual, long min, long max) {
         return Duration.ofSeconds(number(key, usual.toSeconds(), min, max));
     }
@@ -73,12 +73,14 @@ public final class PluginProperties {
         };
     }
 
-    /** The one line that says what is wrong with a property and what would be right. */
+    /** Returns a one-line error message that names the property, its invalid value and the allowed values. */
     public String refusal(String key, String value, String allowed) {
         return "property '" + key + "' of " + plugin + " is '" + value + "'; allowed: " + allowed;
     }
 
-    /** To be called when all keys were read: another one is a mistake in writing. */
+    /**
+     * Rejects any key that has not been read, because it is probably a typo. Call this after reading all known keys.
+     */
     public void refuseUnknown() {
         for (var key : values.keySet()) {
             if (!known.contains(key)) {

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** What all protocols share: the table of refusals and CMQ's limits. */
+/** Types shared by all protocols, including CMQ's error table and limits. */
 @NullMarked
 package io.quorummq.core;
 

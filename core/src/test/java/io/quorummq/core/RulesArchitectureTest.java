@@ -8,7 +8,9 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The rules of queues and topics can be read and tested without a broker. */
+/**
+ * Verifies that the queue and topic rules do not depend on a broker, so that they can be read and tested without one.
+ */
 final class RulesArchitectureTest {
     @Test
     void theRulesOfQueuesKnowTopicsAndCoresOwnValuesAlone() {

@@ -8,7 +8,10 @@ import org.apache.activemq.artemis.api.core.TransportConfiguration;
 import org.apache.activemq.artemis.core.remoting.impl.netty.TransportConstants;
 import org.apache.activemq.artemis.core.remoting.server.RemotingService;
 
-/** Refuses acceptors that Artemis would leave out with a warning and go on without. */
+/**
+ * Turns acceptor misconfiguration into an error. Artemis itself would only log a warning and start without the
+ * acceptor.
+ */
 final class AcceptorChecks {
     private final BrokerConfiguration configuration;
 
@@ -16,7 +19,7 @@ final class AcceptorChecks {
         this.configuration = configuration;
     }
 
-    /** Before anything is opened: protocols that are not there, key stores that cannot be read. */
+    /** Checks for unavailable protocols and unreadable key stores. Called before any acceptor is opened. */
     void requireUsable() {
         var protocols = AcceptorProtocols.ofThisInstallation().known();
         for (var acceptor : configuration.artemis().getAcceptorConfigurations()) {
@@ -39,7 +42,7 @@ final class AcceptorChecks {
         }
     }
 
-    /** After the start: every acceptor that is to open by itself is open. */
+    /** Checks that every auto-start acceptor is open. Called after the server has started. */
     void requireOpen(RemotingService remoting) {
         for (var acceptor : configuration.artemis().getAcceptorConfigurations()) {
             var opened = remoting.getAcceptor(acceptor.getName());

@@ -12,15 +12,20 @@ import org.apache.activemq.artemis.core.remoting.impl.netty.TransportConstants;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Moves the acceptors of a file of Artemis alone, which has no placeholders for it, as the command line asks: to another host, to
- * named ports, and all others by the offset.
+ * Applies the host and port options of the command line to the acceptors of a plain Artemis configuration file, which
+ * has no placeholders for them. Acceptors get the given host and any explicitly set ports; all other ports are shifted
+ * by the port offset.
  */
 final class AcceptorPlaces {
     private static final int PORT_MAX = 65_535;
 
     private final UnaryOperator<@Nullable String> properties;
 
-    /** @param properties gives the value of a system property, or null */
+    /**
+     * Creates an instance that reads the overrides from the given properties.
+     *
+     * @param properties returns the value of a system property, or null if it is unset
+     */
     AcceptorPlaces(UnaryOperator<@Nullable String> properties) {
         this.properties = properties;
     }
@@ -45,7 +50,7 @@ final class AcceptorPlaces {
         }
         place(moved, "quorummq.core.port", words -> words.isEmpty() || words.contains("CORE"));
         place(moved, "quorummq.amqp.port", List.of("AMQP")::equals);
-        // the set goes by what was in them
+        // Rebuild the set, because changing an acceptor's parameters changes its hash code.
         artemis.setAcceptorConfigurations(new LinkedHashSet<>(List.copyOf(artemis.getAcceptorConfigurations())));
     }
 
@@ -58,7 +63,7 @@ final class AcceptorPlaces {
         return moved;
     }
 
-    /** The first that speaks so is where this port is. */
+    /** Assigns the port in the given property, if it is set, to the first acceptor whose protocols match. */
     private void place(List<TransportConfiguration> acceptors, String property, Predicate<List<String>> speaks) {
         if (properties.apply(property) == null) {
             return;

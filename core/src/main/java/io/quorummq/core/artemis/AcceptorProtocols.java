@@ -15,14 +15,17 @@ import org.apache.activemq.artemis.core.config.Configuration;
 import org.apache.activemq.artemis.core.remoting.impl.netty.TransportConstants;
 import org.apache.activemq.artemis.spi.core.protocol.ProtocolManagerFactory;
 
-/** What acceptors speak: those protocols of their lists that are here. */
-@SuppressWarnings("deprecation") // "protocol" is the old key of the list, which old files have
+/** Determines which protocols an acceptor serves: those that it lists and that this installation provides. */
+@SuppressWarnings("deprecation") // "protocol" is the deprecated key for the protocol list; old files still use it.
 record AcceptorProtocols(Set<String> known) {
-    /** Artemis' own files name them, and whoever has such a file may never have used them. */
+    /**
+     * Protocols that are ignored if unavailable. Artemis' default files list them, so their presence does not mean that
+     * anyone uses them.
+     */
     private static final Set<String> PASSED_OVER = Set.of("HORNETQ", OpenWire.PROTOCOL);
 
-    /** The protocols of this installation. */
-    @SuppressWarnings("rawtypes") // as the service is declared
+    /** Returns the protocols available in this installation. */
+    @SuppressWarnings("rawtypes") // The service is declared with a raw type.
     static AcceptorProtocols ofThisInstallation() {
         var known = new TreeSet<>(Set.of("CORE"));
         for (var factory : ServiceLoader.load(ProtocolManagerFactory.class)) {
@@ -31,7 +34,7 @@ record AcceptorProtocols(Set<String> known) {
         return new AcceptorProtocols(known);
     }
 
-    /** The words that an acceptor's list has; empty where it has no list, and speaks all. */
+    /** Returns the protocols that an acceptor lists. An empty list means that it serves all protocols. */
     static List<String> named(TransportConfiguration acceptor) {
         return Stream.of(TransportConstants.PROTOCOLS_PROP_NAME, TransportConstants.PROTOCOL_PROP_NAME)
                 .map(key -> acceptor.getParams().get(key))
@@ -42,17 +45,17 @@ record AcceptorProtocols(Set<String> known) {
                 .toList();
     }
 
-    /** Whether the acceptor serves this protocol. */
+    /** Returns whether the acceptor serves the given protocol. */
     static boolean serves(TransportConfiguration acceptor, String protocol) {
         var named = named(acceptor);
         return named.isEmpty() || named.contains(protocol);
     }
 
     /**
-     * Takes out of the lists what nobody speaks here. An acceptor with nothing left is taken out itself: Artemis would open it for
-     * everything.
+     * Removes unavailable protocols that can be ignored from the acceptors' lists. An acceptor with no protocols left
+     * is removed, because Artemis would otherwise open it for all protocols.
      *
-     * @return what was left out, in words
+     * @return a description of what was removed
      */
     List<String> settle(Configuration artemis) {
         var passedOver = new TreeSet<String>();

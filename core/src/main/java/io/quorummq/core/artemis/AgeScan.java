@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.jspecify.annotations.Nullable;
 
-/** Looks regularly for messages that grew too old for their queues. */
+/** Periodically scans for messages that have exceeded the maximum age of their queue. */
 final class AgeScan implements EnginePart {
     private final ActiveMQServer server;
     private final GateQueues queues;

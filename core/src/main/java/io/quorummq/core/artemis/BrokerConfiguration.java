@@ -27,16 +27,17 @@ import org.apache.activemq.artemis.core.remoting.impl.netty.NettyAcceptorFactory
 import org.apache.activemq.artemis.core.remoting.impl.netty.TransportConstants;
 
 /**
- * A {@code broker.xml}: a normal Artemis file whose {@code <broker-plugin>} elements also carry our own settings. System
- * properties fill its placeholders ({@code ${name:default}}), and {@link BrokerProperties} override it.
+ * A parsed {@code broker.xml}. This is a standard Artemis file whose {@code <broker-plugin>} elements also carry
+ * QuorumMQ's settings. Placeholders ({@code ${name:default}}) are resolved from system properties, and
+ * {@link BrokerProperties} override the file.
  */
 public final class BrokerConfiguration {
-    /** The name of the acceptor that {@link #secluded()} has. */
+    /** The name of the only acceptor in a {@link #secluded()} configuration. */
     public static final String SECLUDED = "secluded";
 
-    /** The number that Artemis gives a message. */
+    /** Matches the code at the start of an Artemis error message. */
     private static final Pattern CODE = Pattern.compile("^AMQ\\d+: ");
-    /** Its words for a size, which do not say what one is. */
+    /** Matches Artemis' error for an invalid size, which does not explain the expected format. */
     private static final Pattern NO_SIZE = Pattern.compile("^Failed to parse long value from (.*)$");
 
     private final BrokerXml xml;
@@ -65,10 +66,10 @@ public final class BrokerConfiguration {
     }
 
     /**
-     * Reads the file; relative directories in it are below {@code home}.
+     * Reads the configuration file. Relative directories are resolved against {@code home}.
      *
-     * @throws ConfigurationException if the file is missing, is not what Artemis' schema allows, names a plugin that cannot be
-     *     loaded, or asks for what cannot be done here
+     * @throws ConfigurationException if the file is missing, violates Artemis' schema, names a plugin that cannot
+     *     be loaded, or uses an unsupported setting
      */
     public static BrokerConfiguration read(Path file, Path home) {
         var xml = BrokerXml.read(file, home);
@@ -87,12 +88,18 @@ public final class BrokerConfiguration {
         }
     }
 
-    /** The same as it was read, whatever the file says by now: an engine changes the one that it is given. */
+    /**
+     * Returns a fresh copy of the configuration as it was originally read, ignoring later changes to the file. A copy
+     * is needed because an engine modifies the configuration that it is given.
+     */
     public BrokerConfiguration again() {
         return of(xml, properties, home);
     }
 
-    /** Refusals name neither file nor line. */
+    /**
+     * Builds a configuration from the parsed files. Errors thrown here include neither the file name nor the line
+     * number.
+     */
     static BrokerConfiguration of(BrokerXml xml, BrokerProperties properties, Path home) {
         var artemis = new FileConfiguration();
         parse(xml, artemis);
@@ -114,7 +121,10 @@ public final class BrokerConfiguration {
         return new BrokerConfiguration(xml, properties, home, artemis, ours, ignoredProtocols, propertyFindings);
     }
 
-    /** One at a time: even to read them changes the elements, which remember where one was. */
+    /**
+     * Parses the XML into the Artemis configuration. Synchronized because DOM nodes cache the last accessed position,
+     * so even reading them is not thread-safe.
+     */
     private static synchronized void parse(BrokerXml xml, FileConfiguration artemis) {
         var core = xml.core();
         var hasDiskShare = core.getElementsByTagName("max-disk-usage").getLength() > 0;
@@ -136,7 +146,7 @@ public final class BrokerConfiguration {
                 .toList();
     }
 
-    /** The plugin that threw, where it was one. */
+    /** Returns an error prefix that names the plugin that threw the exception, or an empty string if no plugin did. */
     private static String culprit(Throwable failure, List<String> plugins) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             for (var frame : cause.getStackTrace()) {
@@ -159,7 +169,10 @@ public final class BrokerConfiguration {
         return home.resolve(directory).normalize().toAbsolutePath().toString();
     }
 
-    /** The properties of the {@code <broker-plugin>} element of the same class; where the file has none, this one's usual ones. */
+    /**
+     * Returns the properties of the {@code <broker-plugin>} element with the same class as the given plugin, or the
+     * plugin's defaults if the file has no such element.
+     */
     public Map<String, String> pluginSettings(PluginSettings plugin) {
         return ours.stream()
                 .filter(plugin.getClass()::isInstance)
@@ -168,12 +181,15 @@ public final class BrokerConfiguration {
                 .orElseGet(plugin::usualProperties);
     }
 
-    /** Whether the file is one of Artemis alone, without elements of ours: its acceptors move as a whole. */
+    /**
+     * Returns whether this is a plain Artemis file without QuorumMQ's plugin elements. Command-line host and port
+     * overrides apply to all acceptors of such a file.
+     */
     public boolean isOfArtemisAlone() {
         return ours.isEmpty();
     }
 
-    /** What an operator should know of the file, although it can be used. */
+    /** Returns warnings for the operator about problems that do not prevent startup. */
     public List<String> warnings() {
         var warnings = new ArrayList<>(ignoredProtocols);
         if (!xml.passedOver().isEmpty()) {
@@ -185,12 +201,12 @@ public final class BrokerConfiguration {
         return warnings;
     }
 
-    /** Describes the protocols that acceptors name but do not serve. */
+    /** Describes the protocols that acceptors list but do not serve. */
     public List<String> ignoredProtocols() {
         return ignoredProtocols;
     }
 
-    /** The settings that have no effect or do not work as written. Opens the key stores of the acceptors. */
+    /** Returns the settings that have no effect or do not work as written. This opens the acceptors' key stores. */
     public List<Finding> findings() {
         return Stream.of(
                         propertyFindings,
@@ -200,36 +216,36 @@ public final class BrokerConfiguration {
                 .toList();
     }
 
-    /** A probe for each acceptor, which tells whether it could be opened. */
+    /** Returns one probe per acceptor, for testing whether the acceptor can be opened. */
     public List<AcceptorProbe> acceptorProbes() {
         return artemis.getAcceptorConfigurations().stream()
                 .map(AcceptorProbe::new)
                 .toList();
     }
 
-    /** The entries of {@code broker.properties} that must be the same on all nodes of a cluster, as text. */
+    /** Returns, as text, the entries of {@code broker.properties} that must be the same on all nodes of a cluster. */
     public String clusterWideProperties() {
         return properties.clusterWide();
     }
 
-    /** Whether it has {@code <security-settings>}; without them every credential may do everything. */
+    /** Returns whether the file has {@code <security-settings>}. Without them, every credential has all permissions. */
     public boolean hasPermissions() {
         return Permissions.areSetIn(artemis);
     }
 
-    /** Where this was read. */
+    /** Returns the file that this configuration was read from. */
     public Path file() {
         return xml.file();
     }
 
-    /** What the file includes. */
+    /** Returns the files that the configuration file includes. */
     public List<Path> included() {
         return xml.included();
     }
 
     /**
-     * The same without plugins, without anything that reaches other brokers, and with one acceptor, on a free port of this machine
-     * alone: for an engine that only this process uses.
+     * Adapts this configuration for an engine that only this process uses, and returns it. Removes the plugins and all
+     * connections to other brokers, and replaces the acceptors with a single one on a free loopback port.
      */
     public BrokerConfiguration secluded() {
         List.copyOf(artemis.getBrokerPlugins()).forEach(artemis::unRegisterBrokerPlugin);
@@ -255,32 +271,38 @@ public final class BrokerConfiguration {
         return this;
     }
 
-    /** Below this many free bytes on the disk sends are refused, whatever share of the disk the file allows. */
+    /**
+     * Returns the free disk space, in bytes, below which sends are rejected regardless of the disk usage percentage
+     * that the file allows.
+     */
     public long minDiskFreeBytes() {
         return artemis.getMinDiskFree() > 0 ? artemis.getMinDiskFree() : UsualSettings.MIN_DISK_FREE_BYTES;
     }
 
-    /** The free space below which sends are rejected on a disk of this size, including the share of {@code max-disk-usage}. */
+    /**
+     * Returns the free space below which sends are rejected on a disk of the given size, taking {@code max-disk-usage}
+     * into account.
+     */
     public long requiredFreeBytes(long diskBytes) {
         return Math.max(minDiskFreeBytes(), DiskLimit.of(artemis).requiredFreeBytes(diskBytes));
     }
 
-    /** The size of every file of the message journal, in bytes. */
+    /** Returns the size of each message journal file, in bytes. */
     public long journalFileBytes() {
         return artemis.getJournalFileSize();
     }
 
     /**
-     * Finds, before anything is opened, what would keep the engine from starting.
+     * Checks for problems that would prevent the engine from starting, before anything is opened.
      *
-     * @throws ConfigurationException if an acceptor or a property of {@link QueuePlugin} cannot be used
+     * @throws ConfigurationException if an acceptor or a property of {@link QueuePlugin} is invalid
      */
     public void requireUsable() {
         new AcceptorChecks(this).requireUsable();
         EngineSettings.of(pluginSettings(new QueuePlugin()));
     }
 
-    /** The endpoints that the engine will open: each acceptor that listens on a port. */
+    /** Returns the endpoints that the engine will open, one for each acceptor that listens on a port. */
     public List<Acceptor> acceptors() {
         return artemis.getAcceptorConfigurations().stream()
                 .filter(acceptor -> acceptor.getParams().containsKey(TransportConstants.PORT_PROP_NAME))
@@ -288,7 +310,7 @@ public final class BrokerConfiguration {
                 .toList();
     }
 
-    /** The endpoints that serve this protocol, such as {@code STOMP}. */
+    /** Returns the endpoints that serve the given protocol, such as {@code STOMP}. */
     public List<Acceptor> acceptorsOf(String protocol) {
         return artemis.getAcceptorConfigurations().stream()
                 .filter(acceptor -> acceptor.getParams().containsKey(TransportConstants.PORT_PROP_NAME))
@@ -329,10 +351,10 @@ public final class BrokerConfiguration {
     }
 
     /**
-     * Where JMS and AMQP clients connect.
+     * An endpoint that JMS and AMQP clients connect to.
      *
-     * @param isTls whether what passes there is encrypted
-     * @param isAmqpAlone whether Artemis' own client is not served there
+     * @param isTls whether connections are encrypted with TLS
+     * @param isAmqpAlone whether the endpoint serves only AMQP, and therefore not the Artemis core client
      */
     public record Acceptor(String name, String host, int port, boolean isTls, boolean isAmqpAlone) {}
 }

@@ -15,9 +15,12 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.w3c.dom.Element;
 
-/** Finds everything in a {@code broker.xml} and its {@code broker.properties} that keeps a node from starting, each with its place. */
+/**
+ * Finds all errors in {@code broker.xml} and {@code broker.properties} that would prevent a node from starting, and
+ * reports the location of each.
+ */
 public final class ConfigurationCheck {
-    /** Who has more began with another file. */
+    /** The maximum number of errors to report. More than this suggests that the wrong file was given. */
     private static final int FAULTS_MAX = 50;
 
     private final BrokerXml xml;
@@ -28,9 +31,10 @@ public final class ConfigurationCheck {
     private BrokerProperties properties;
 
     /**
-     * Reads the file; nothing of what it configures is opened.
+     * Reads the file without opening any of the resources that it configures.
      *
-     * @param reader whoever else takes settings from the file, and refuses them with a {@link ConfigurationException}
+     * @param reader reads the settings of other components from the configuration, and throws
+     *     {@link ConfigurationException} if they are invalid
      * @throws ConfigurationException if the file cannot be read as XML
      */
     public ConfigurationCheck(Path file, Path home, Consumer<BrokerConfiguration> reader) {
@@ -44,12 +48,15 @@ public final class ConfigurationCheck {
         this.unfitProperties = properties.faults();
     }
 
-    /** What is passed over, and what is done here instead. */
+    /** Returns a note for each ignored setting that explains what QuorumMQ does instead. */
     public List<String> notes() {
         return xml.passedOver().stream().map(Fault::toString).toList();
     }
 
-    /** One line for each; a file without any can be used. Each fault's element is left out then, and the rest is read again. */
+    /**
+     * Returns one line per error; an empty list means that the file is usable. After each error, the offending element
+     * is removed and the rest is parsed again.
+     */
     public List<String> faults() {
         var found = new ArrayList<>(unfit);
         var ofNoElement = new ArrayList<>(unfitProperties);
@@ -73,7 +80,10 @@ public final class ConfigurationCheck {
                 .toList();
     }
 
-    /** The configuration without the elements and properties that {@link #faults()} has reported; empty if even that is unusable. */
+    /**
+     * Returns the configuration without the elements and properties that {@link #faults()} has reported, or empty if it
+     * is still unusable.
+     */
     public Optional<BrokerConfiguration> remainder() {
         try {
             return Optional.of(BrokerConfiguration.of(xml, properties, home));
@@ -82,7 +92,10 @@ public final class ConfigurationCheck {
         }
     }
 
-    /** Bisects the properties for the entry that brings this error about; empty if it also occurs without any. */
+    /**
+     * Finds the property that causes the given error by bisection, and removes it. Returns empty if the error also
+     * occurs without any properties.
+     */
     private Optional<Entry> removePropertyThatCauses(String error) {
         var entries = properties.applied();
         if (entries.isEmpty() || occursWith(List.of(), error)) {

@@ -30,10 +30,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes connections on the acceptors' ports while the engine loads, and hands them to the acceptors when these open. A client that is
- * refused doubles its pause each time, and so would come back after up to twice the time that nobody served. On Linux only.
+ * Accepts connections on the acceptors' ports while the engine is loading, and passes them to the acceptors once those
+ * open. A client doubles its backoff after each refused connection, so without this it could take up to twice the
+ * length of the outage to reconnect. Works on Linux only.
  */
-@SuppressWarnings("FutureReturnValueIgnored") // nothing depends on when its thread ends
+@SuppressWarnings("FutureReturnValueIgnored") // Nothing needs to wait for the event loop thread to terminate.
 final class EarlyClients implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(EarlyClients.class);
     private static final int WAITING_MAX = 1_000;
@@ -41,7 +42,7 @@ final class EarlyClients implements AutoCloseable {
     private final List<Port> ports = new ArrayList<>();
     private @Nullable EventLoopGroup thread;
 
-    /** A port that cannot be opened is left to its acceptor, which says why. */
+    /** Starts listening on the acceptors' ports. If a port cannot be bound, its acceptor reports the error later. */
     void listen(Collection<TransportConfiguration> acceptors) {
         for (var acceptor : acceptors) {
             var params = acceptor.getCombinedParams();
@@ -67,12 +68,12 @@ final class EarlyClients implements AutoCloseable {
                 && CheckDependencies.isEpollAvailable();
     }
 
-    /** Makes way for the acceptors. */
+    /** Releases the ports so that the acceptors can bind them. */
     void stopListening() {
         ports.forEach(port -> port.listener.close().awaitUninterruptibly());
     }
 
-    /** As if the acceptors had taken them just now. */
+    /** Passes the waiting connections to the acceptors as if they had just accepted them. */
     void handTo(RemotingService remoting) {
         for (var port : ports) {
             if (!port.waiting.isEmpty() && remoting.getAcceptor(port.acceptor) instanceof NettyAcceptor acceptor) {
@@ -96,7 +97,7 @@ final class EarlyClients implements AutoCloseable {
         }
     }
 
-    /** Who was not handed on is cut off. */
+    /** Stops listening and closes all connections that were not passed to an acceptor. */
     @Override
     public void close() {
         stopListening();
@@ -107,7 +108,7 @@ final class EarlyClients implements AutoCloseable {
         }
     }
 
-    /** The only way to close one that belongs to no thread yet. */
+    /** Closes a channel forcibly, which is the only way to close one that is not yet registered with an event loop. */
     private static void cutOff(Channel client) {
         client.unsafe().closeForcibly();
     }

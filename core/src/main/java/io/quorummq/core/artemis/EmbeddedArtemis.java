@@ -67,8 +67,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The engine for as long as this node leads: started once, closed once. While it runs, JMS and AMQP clients are served,
- * and {@link #broker()} serves CMQ's.
+ * The embedded Artemis engine, which runs while this node is the leader. An instance is started once and closed once.
+ * It serves JMS and AMQP clients directly, and CMQ callers through {@link #broker()}.
  */
 public final class EmbeddedArtemis implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(EmbeddedArtemis.class);
@@ -85,11 +85,11 @@ public final class EmbeddedArtemis implements AutoCloseable {
     private volatile @Nullable ArtemisBroker broker;
 
     /**
-     * Makes an engine that is not yet running.
+     * Creates an engine without starting it.
      *
-     * @param clock the cluster's clock, which leases, delays and retention go by
-     * @param random where receipt handles, salts and internal passwords come from
-     * @param level the feature level of the cluster, which decides what may be stored
+     * @param clock the cluster clock, used for leases, delays and retention
+     * @param random the source of receipt handles, salts and internal passwords
+     * @param level the feature level of the cluster, which determines what may be stored
      */
     public EmbeddedArtemis(
             BrokerConfiguration configuration,
@@ -116,7 +116,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
         context.parts(parts());
     }
 
-    /** Each takes its turn after those before it. */
+    /** Creates the engine's parts. The order matters: each part is invoked after those listed before it. */
     private List<EnginePart> parts() {
         var queues = context.queues();
         var permissions = new CallerPermissions(server, security);
@@ -145,7 +145,10 @@ public final class EmbeddedArtemis implements AutoCloseable {
                 new AgeScan(server, queues, settings.ageScan()));
     }
 
-    /** What binds clients, whatever parts there are; a message passes these before the parts decide where it goes. */
+    /**
+     * Returns the plugins that enforce rules on clients independently of the engine's parts. A message passes through
+     * these plugins before the parts route it.
+     */
     private List<ActiveMQServerBasePlugin> rules(UnsafeMessages unsafe) {
         return List.of(
                 unsafe,
@@ -178,9 +181,9 @@ public final class EmbeddedArtemis implements AutoCloseable {
     }
 
     /**
-     * Loads what is stored and opens the acceptors; returns when clients can connect.
+     * Loads the stored state and opens the acceptors. Returns when clients can connect.
      *
-     * @throws ConfigurationException if a port is in use or a configured part cannot be loaded
+     * @throws ConfigurationException if a port is in use or a configured component cannot be loaded
      */
     public void start() {
         var acceptors = new AcceptorChecks(configuration);
@@ -230,7 +233,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
         }
     }
 
-    /** The queues as CMQ's rules need them; only after {@link #start()}. */
+    /** Returns the broker interface that the CMQ API uses. Must be called after {@link #start()}. */
     public Broker broker() {
         var loaded = broker;
         if (loaded == null) {
@@ -239,25 +242,31 @@ public final class EmbeddedArtemis implements AutoCloseable {
         return loaded;
     }
 
-    /** Hands over the messages that wait for HTTP endpoints, until this engine ends; only after {@link #start()}. */
+    /**
+     * Delivers messages destined for HTTP endpoints to the listener until this engine stops. Must be called after
+     * {@link #start()}.
+     */
     public void pushTo(PushListener pusher) {
         context.part(PushQueues.class).pushTo(pusher);
     }
 
-    /** After the clock was put forward: returns when the delays, leases and retention times that it has passed have ended. */
+    /**
+     * Processes the delays, leases and retention periods that expired because the clock was advanced, and returns when
+     * done.
+     */
     public void catchUp() {
         new SkippedTime(context).catchUp();
     }
 
-    /** Whether clients can connect. */
+    /** Returns whether clients can connect. */
     public boolean isActive() {
         return server.isActive();
     }
 
     /**
-     * The port that an acceptor listens on, also where its configuration leaves the choice to the system.
+     * Returns the port that an acceptor is bound to, even if the operating system chose it.
      *
-     * @throws IllegalArgumentException if no acceptor of this name listens on a port
+     * @throws IllegalArgumentException if no acceptor with this name listens on a port
      */
     public int port(String acceptor) {
         if (server.getRemotingService().getAcceptor(acceptor) instanceof NettyAcceptor netty) {
@@ -266,7 +275,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
         throw new IllegalArgumentException("acceptor " + acceptor + " does not listen on a port");
     }
 
-    /** Ends the connections of all JMS and AMQP clients that logged in with this id. */
+    /** Closes the connections of all JMS and AMQP clients that authenticated with the given secret id. */
     public void closeConnectionsOf(String secretId) {
         new OpenConnections(server, credentials).closeThoseOf(secretId);
     }
@@ -275,7 +284,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
         return server;
     }
 
-    /** Closes the acceptors, then the store; what was acknowledged is on disk already. */
+    /** Closes the acceptors and then the store. Everything that was acknowledged is already on disk. */
     @Override
     public void close() {
         endServing();
@@ -290,8 +299,9 @@ public final class EmbeddedArtemis implements AutoCloseable {
     }
 
     /**
-     * Ends at once what can not write any more: cuts the connections first, which is all that an AMQP client learns, then stops
-     * without writing. What takes longer than the limit goes on by itself, harmlessly.
+     * Stops an engine that can no longer write. Connections are closed first, which is the only signal that an AMQP
+     * client gets, and then the server stops without writing. If stopping takes longer than the limit, it continues
+     * harmlessly in the background.
      */
     public void abandon(Duration limit) {
         var removal = new ServerRemoval(server);
@@ -301,7 +311,7 @@ public final class EmbeddedArtemis implements AutoCloseable {
         endRequests();
     }
 
-    /** Whoever still waits is told that nothing will come. */
+    /** Aborts all pending receives and held responses, because they can no longer complete. */
     private void endRequests() {
         context.queues().all().forEach(queue -> queue.receiver().abort());
         server.answers().end();

@@ -32,7 +32,10 @@ import org.apache.activemq.artemis.core.server.impl.PrimaryOnlyActivation;
 import org.apache.activemq.artemis.core.server.management.ManagementService;
 import org.apache.activemq.artemis.core.transaction.ResourceManager;
 
-/** How the engine becomes active: as a single broker does, with the leases in force before any client is let in. */
+/**
+ * The Artemis HA policy of the engine. It activates the server as a standalone broker and restores leases before any
+ * client is accepted.
+ */
 final class EnginePolicy extends PrimaryOnlyPolicy {
     private final EngineContext context;
     private final RepeatedSends repeatedSends;
@@ -52,8 +55,9 @@ final class EnginePolicy extends PrimaryOnlyPolicy {
     }
 
     /**
-     * Artemis takes a queue for empty, and deletes its pages, while all on them is of prepared transactions. Not for an address
-     * with several queues: one that never had those messages would keep their pages for good.
+     * Prevents Artemis from considering a queue empty, and deleting its pages, when all paged messages belong to
+     * prepared transactions. This is not done for an address with several queues, because a queue that never received
+     * those messages would keep their pages forever.
      */
     private static void keepPagesOfPreparedMessages(Queue queue) {
         var pages = queue.getPageSubscription();
@@ -87,7 +91,10 @@ final class EnginePolicy extends PrimaryOnlyPolicy {
                     managementService,
                     groupingHandler,
                     configuration) {
-                /** Messages come later: prepared transactions among them have duplicate ids. */
+                /**
+                 * Loads the duplicate ID caches along with the addresses. The messages are loaded later, and those in
+                 * prepared transactions have duplicate IDs.
+                 */
                 @Override
                 public void initAddresses(List<AddressBindingInfo> addresses) throws Exception {
                     super.initAddresses(addresses);
@@ -100,11 +107,14 @@ final class EnginePolicy extends PrimaryOnlyPolicy {
                     super.handleDuplicateIds(ids);
                 }
 
-                /** Artemis would take for due what is due by this machine's clock; the gate decides, by the cluster's. */
+                /**
+                 * Leaves scheduled delivery to the queue's gate, which uses the cluster clock. Artemis would use the
+                 * local clock to decide which messages are due.
+                 */
                 @Override
                 public void handleAddMessage(Map<Long, Map<Long, AddMessageRecord>> messagesOfQueues) throws Exception {
                     for (var queue : messagesOfQueues.entrySet()) {
-                        // queue by queue: a message may have another time in each
+                        // Load one queue at a time, because a message can have a different delivery time in each queue.
                         var delayed = handOnSchedules(queue.getValue());
                         var gate = context.queues().find(queue.getKey());
                         gate.ifPresent(loading -> loading.due().load(delayed));
@@ -113,7 +123,9 @@ final class EnginePolicy extends PrimaryOnlyPolicy {
                     }
                 }
 
-                /** CMQ's rules are in force before the first message moves. */
+                /**
+                 * Loads the engine's parts, so that CMQ's rules are in effect before the first message is delivered.
+                 */
                 @Override
                 public void postLoad(
                         Journal messageJournal,
@@ -130,9 +142,10 @@ final class EnginePolicy extends PrimaryOnlyPolicy {
         }
 
         /**
-         * The records are left with nothing that Artemis would compare.
+         * Moves the scheduled delivery times from the records to their messages, so that Artemis does not compare them
+         * with its own clock.
          *
-         * @return the ids of the messages that had one
+         * @return the ids of the messages that had a scheduled delivery time
          */
         private static Set<Long> handOnSchedules(Map<Long, AddMessageRecord> records) {
             var delayed = new HashSet<Long>();

@@ -64,9 +64,9 @@ import org.apache.activemq.artemis.core.transaction.ResourceManager;
 import org.apache.activemq.artemis.spi.core.protocol.SessionCallback;
 import org.jspecify.annotations.Nullable;
 
-/** An Artemis server whose files come from a {@link Storage} and whose queues keep messages back as CMQ demands. */
+/** An Artemis server that keeps its files in a {@link Storage} and whose queues implement CMQ's message visibility. */
 final class EngineServer extends SessionServer {
-    /** The filter of the queue that a core client makes for a temporary topic, and that takes no message. */
+    /** The filter of the placeholder queue that a core client creates for a temporary topic. It matches no messages. */
     private static final SimpleString TEMPORARY_TOPIC = SimpleString.of("_AMQX=-1");
 
     private final Storage storage;
@@ -123,7 +123,10 @@ final class EngineServer extends SessionServer {
         });
     }
 
-    /** Hides the records of all parts from other loaders: Artemis' AMQP protocol takes every record it is shown for one of its own. */
+    /**
+     * Registers a loader that does not see the journal records of the engine's parts. Artemis' AMQP protocol manager
+     * assumes that every record it sees is one of its own.
+     */
     @Override
     public void registerRecordsLoader(Consumer<RecordInfo> loader) {
         super.registerRecordsLoader(record -> {
@@ -133,7 +136,10 @@ final class EngineServer extends SessionServer {
         });
     }
 
-    /** Plugins may come and go at any time, also past this server, through its configuration. */
+    /**
+     * Returns the hooks of the current plugins. Plugins can be added or removed at any time, including directly through
+     * the configuration without this server's knowledge.
+     */
     private MessageHooks hooks() {
         var known = hooks;
         if (!known.areOf(getBrokerMessagePlugins())) {
@@ -163,7 +169,10 @@ final class EngineServer extends SessionServer {
         super.completeActivation(replicated);
     }
 
-    /** Managers can ask for it; it would undo what was made of the file, on this node alone. */
+    /**
+     * Rejects reloading, which management clients can request. A reload would undo QuorumMQ's adjustments to the
+     * configuration and would affect only this node.
+     */
     @Override
     public void reloadConfigurationFile() {
         throw new IllegalStateException(
@@ -190,7 +199,10 @@ final class EngineServer extends SessionServer {
         return storage.nodeManager(engine(), directory);
     }
 
-    /** Also the moment to put our queues in place of Artemis': its {@code PostOffice}, made next, takes the factory. */
+    /**
+     * Creates the paging manager and also installs QuorumMQ's queue factory. This must happen here because Artemis
+     * creates its {@code PostOffice} next and passes the factory to it.
+     */
     @Override
     public PagingManager createPagingManager() throws Exception {
         replaceQueueFactory(new GateQueueFactory(this, context, branches, paging));
@@ -199,8 +211,9 @@ final class EngineServer extends SessionServer {
     }
 
     /**
-     * Names in other scripts are stored so that Artemis takes them. And a core client leaves the routing type of a temporary topic
-     * open, where {@code broker.xml} may say "queue": its producers would be refused until somebody has subscribed.
+     * Creates a queue, with two adjustments. Non-Latin identifiers in the filter are stored in a form that Artemis
+     * accepts. The queue of a temporary topic is made multicast: a core client leaves its routing type unset, and if
+     * {@code broker.xml} defaults to anycast, producers would be rejected until there is a subscriber.
      */
     @Override
     public Queue createQueue(QueueConfiguration queue, boolean ignoreIfExists) throws Exception {
@@ -217,7 +230,10 @@ final class EngineServer extends SessionServer {
         return SharedAddresses.forBoth(super.bindingQuery(address, newNames));
     }
 
-    /** Finds nothing once the engine has stopped: the temporary queues of its last clients are looked for even then. */
+    /**
+     * Returns the queue, or null once the engine has stopped. Artemis still looks up the temporary queues of the last
+     * clients at that point.
+     */
     @Override
     public @Nullable Queue locateQueue(SimpleString name) {
         return getPostOffice() == null ? null : super.locateQueue(name);
@@ -229,7 +245,7 @@ final class EngineServer extends SessionServer {
         return getPostOffice() == null ? null : super.getAddressInfo(address);
     }
 
-    /** In this form OpenWire alone asks for the queue of a client: that of a durable subscription. */
+    /** Deletes the queue of a durable subscription. Only OpenWire calls this overload for a client's queue. */
     @Override
     public void destroyQueue(SimpleString given) throws Exception {
         var name = SimpleString.of(Owners.queueOf(security.tenantOf(openWireClients.currentUser()), given.toString()));
@@ -241,7 +257,10 @@ final class EngineServer extends SessionServer {
         super.destroyQueue(name, client, true);
     }
 
-    /** In this form OpenWire alone asks, past the session. */
+    /**
+     * Deletes a queue if the client's tenant can access it. Only OpenWire calls this overload, and it bypasses the
+     * session.
+     */
     @Override
     public void destroyQueue(SimpleString name, @Nullable SecurityAuth client) throws Exception {
         var queue = locateQueue(name);
@@ -251,7 +270,7 @@ final class EngineServer extends SessionServer {
         super.destroyQueue(name, client);
     }
 
-    /** Forced are the changes that {@code broker.xml} asks for. */
+    /** Updates a queue. Forced updates are those that come from {@code broker.xml}. */
     @Override
     public @Nullable Queue updateQueue(QueueConfiguration queue, boolean forced) throws Exception {
         if (forced) {
@@ -295,7 +314,7 @@ final class EngineServer extends SessionServer {
                 callback, unreadable, requestIds, attempts, returning::keep, conversions, duplicates);
     }
 
-    /** Core consumers whose queue was deleted. */
+    /** Returns the tracker of core consumers whose queue was deleted. */
     ReturningConsumers returning() {
         return returning;
     }
@@ -308,7 +327,10 @@ final class EngineServer extends SessionServer {
         return requestIds;
     }
 
-    /** What sessions are given, and OpenWire for each command; the engine itself has its own. */
+    /**
+     * Returns the resource manager that is given to sessions, and to OpenWire for each command. The engine itself uses
+     * the unwrapped one.
+     */
     @Override
     public ResourceManager getResourceManager() {
         var user = newcomer();
@@ -344,7 +366,7 @@ final class EngineServer extends SessionServer {
         return branches;
     }
 
-    /** Answers that wait for what others write. */
+    /** Returns the responses that are held until other clients' writes are durable. */
     HeldAnswers answers() {
         return answers;
     }

@@ -15,21 +15,23 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What bounds the queue features that every protocol shares; the properties of {@link QueuePlugin}.
+ * The limits of the queue features that all protocols share, read from the properties of {@link QueuePlugin}.
  *
- * @param leasedMessagesMax most messages of one queue under a lease at once
- * @param leasedBytesMax most bytes of memory that the leased messages of one queue may take
- * @param brokerLeasedMessagesMax most messages of all queues under a lease at once
- * @param brokerLeasedBytesMax most bytes of memory that the leased messages of all queues may take
- * @param delayedMessagesMax most messages of one queue that wait for their time
- * @param delayedBytesMax most bytes of memory that delayed messages of all queues together may take; the others are on pages
- * @param delayMax the longest delay of a message, whatever protocol it comes by
- * @param ageScan how often messages that grew too old are looked for
- * @param readCoalescing how often an AMQP client that streams is read; zero: at once
- * @param pushedBytesMax how much may wait for one HTTP endpoint; beyond that the oldest messages are given up
- * @param rewindDiskMax how much of the disk consumed messages of all queues may take that are kept for a rewind
- * @param asSent addresses, or beginnings of addresses that end with {@code *}, whose messages are stored durably only if
- *     their sender asks for it, as in Artemis
+ * @param leasedMessagesMax the maximum number of leased messages per queue
+ * @param leasedBytesMax the maximum memory for leased messages per queue, in bytes
+ * @param brokerLeasedMessagesMax the maximum number of leased messages across all queues
+ * @param brokerLeasedBytesMax the maximum memory for leased messages across all queues, in bytes
+ * @param delayedMessagesMax the maximum number of delayed messages per queue
+ * @param delayedBytesMax the maximum memory for delayed messages across all queues, in bytes; the rest are paged to
+ *     disk
+ * @param delayMax the maximum delay of a message, for all protocols
+ * @param ageScan the interval between scans for messages that have exceeded their maximum age
+ * @param readCoalescing the interval between reads from a streaming AMQP client, or zero to read immediately
+ * @param pushedBytesMax the maximum backlog per HTTP endpoint, in bytes; beyond it, the oldest messages are
+ *     discarded
+ * @param rewindDiskMax the maximum disk space for consumed messages retained for replay, across all queues
+ * @param asSent the addresses, or address prefixes ending in {@code *}, whose messages are stored durably only if
+ *     the producer requests it, as in Artemis
  * @param budget the memory that the engine may use
  */
 public record EngineSettings(
@@ -49,7 +51,7 @@ public record EngineSettings(
         MemoryAlarmSettings alarm,
         ResourceLimits limits,
         MemoryBudget budget) {
-    /** What holds where {@code broker.xml} says nothing. */
+    /** The settings that apply when {@code broker.xml} specifies none. */
     public static final EngineSettings DEFAULT = of(Map.of());
 
     /** Copies the list. */
@@ -57,7 +59,7 @@ public record EngineSettings(
         asSent = List.copyOf(asSent);
     }
 
-    /** The settings of an engine that may use the whole heap of this process. */
+    /** Reads the settings for an engine that may use the entire heap of this process. */
     public static EngineSettings of(Map<String, String> properties) {
         return of(properties, MemoryBudget.ofThisProcess());
     }
@@ -90,7 +92,7 @@ public record EngineSettings(
         return read.number(key, usual, 1, Long.MAX_VALUE);
     }
 
-    /** What receivers may have. */
+    /** Returns the limits on leased messages. */
     LeaseLimits leaseLimits() {
         return new LeaseLimits(
                 new LeaseLimits.Room(leasedMessagesMax, leasedBytesMax),
@@ -99,7 +101,7 @@ public record EngineSettings(
                 () -> Long.MAX_VALUE);
     }
 
-    /** What senders may do. */
+    /** Returns the limits that apply to producers. */
     SendLimits sendLimits(MemoryAlarmRule alarmRule) {
         return new SendLimits(delayedMessagesMax, delayedBytesMax, delayMax, asSent, alarmRule);
     }

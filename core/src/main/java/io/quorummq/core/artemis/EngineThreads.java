@@ -15,17 +15,23 @@ import org.apache.activemq.artemis.utils.ActiveMQThreadFactory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** How many threads an engine keeps busy: few, since each that is woken costs more than a message. */
+/**
+ * Configures the engine's thread pools. Few threads are kept active, because waking a thread costs more than processing
+ * a message.
+ */
 final class EngineThreads {
     private static final Logger LOG = LoggerFactory.getLogger(EngineThreads.class);
     private static final int STOP_SECONDS_MAX = 10;
 
-    /** Artemis takes three for each processor. Not one alone: it waits while a client's queue is made. */
+    /**
+     * The number of network threads. Artemis defaults to three per processor. At least two are needed, because a thread
+     * blocks while a client's queue is being created.
+     */
     private static final int NETWORK_THREADS = Math.max(2, Runtime.getRuntime().availableProcessors());
 
     private final FewAwakePool pool;
 
-    /** For a server that has not started, and has no plugins of ours yet. */
+    /** Configures the threads of a server that has not started and does not yet have QuorumMQ's plugins. */
     EngineThreads(ActiveMQServer server) {
         var configuration = server.getConfiguration();
         var most = configuration.getThreadPoolMaxSize();
@@ -39,7 +45,11 @@ final class EngineThreads {
         }
     }
 
-    /** It may wait for a database with each message, which looks like work from outside: then Artemis keeps its many threads. */
+    /**
+     * Returns whether user-supplied plugins, interceptors or transformers are configured. Such code may block on a
+     * database for every message, which is indistinguishable from useful work, so Artemis' large default pools are
+     * kept.
+     */
     private static boolean hasForeignCode(Configuration configuration) {
         return !configuration.getBrokerPlugins().isEmpty()
                 || !configuration.getOutgoingInterceptorClassNames().isEmpty()
@@ -49,7 +59,7 @@ final class EngineThreads {
     }
 
     private static void limitNetworkThreads(Configuration configuration) {
-        // the settings are part of an acceptor's hash
+        // Rebuild the set, because an acceptor's parameters are part of its hash code.
         var acceptors = new LinkedHashSet<TransportConfiguration>();
         for (var acceptor : configuration.getAcceptorConfigurations()) {
             if (NettyAcceptorFactory.class.getName().equals(acceptor.getFactoryClassName())
@@ -61,7 +71,7 @@ final class EngineThreads {
         configuration.setAcceptorConfigurations(acceptors);
     }
 
-    /** As Artemis ends a pool of its own. */
+    /** Shuts down the pool in the same way that Artemis shuts down its own. */
     void close() {
         try {
             if (!pool.end(Duration.ofSeconds(STOP_SECONDS_MAX))) {

@@ -13,9 +13,12 @@ import org.apache.activemq.artemis.core.config.Configuration;
 import org.apache.activemq.artemis.core.remoting.impl.netty.TransportConstants;
 import org.apache.activemq.artemis.core.remoting.impl.ssl.SSLSupport;
 
-/** Finds key stores by the names that Artemis finds them by: beside {@code broker.xml}, which is on its class path, or in the home. */
+/**
+ * Resolves key store paths as Artemis does: relative to the directory of {@code broker.xml}, which is on Artemis' class
+ * path, or to the instance directory.
+ */
 record KeyStorePlaces(Path home) {
-    /** The parameters that name one. */
+    /** The transport parameters that hold the path of a key store or trust store. */
     static final List<String> KEYS =
             List.of(TransportConstants.KEYSTORE_PATH_PROP_NAME, TransportConstants.TRUSTSTORE_PATH_PROP_NAME);
 
@@ -25,7 +28,7 @@ record KeyStorePlaces(Path home) {
         var acceptors = new ArrayList<>(artemis.getAcceptorConfigurations());
         Stream.concat(acceptors.stream(), artemis.getConnectorConfigurations().values().stream())
                 .forEach(transport -> settle(transport.getParams()));
-        // the set goes by what was in them
+        // Rebuild the set, because changing an acceptor's parameters changes its hash code.
         artemis.setAcceptorConfigurations(new LinkedHashSet<>(acceptors));
     }
 
@@ -42,7 +45,10 @@ record KeyStorePlaces(Path home) {
         }
     }
 
-    /** Whether it should be a file of this machine, and cannot be read; it may also be a URL, or in a device. */
+    /**
+     * Returns whether the value names a local file that cannot be read. URLs and stores held in a hardware device are
+     * never reported as missing.
+     */
     static boolean isMissing(String store) {
         return !store.isEmpty()
                 && !store.equalsIgnoreCase(SSLSupport.NONE)

@@ -10,7 +10,10 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.apache.activemq.artemis.core.journal.RecordInfo;
 
-/** Gives the queues their leases back when the engine starts; after the records of queues, which say what was received too often. */
+/**
+ * Restores the leases of all queues when the engine starts. Runs after the queue records are loaded, because those
+ * define the maximum receive count.
+ */
 final class LeaseLoader implements EnginePart {
     private final GateQueues queues;
     private final Set<Long> recordsWithoutQueue = new HashSet<>();
@@ -31,7 +34,10 @@ final class LeaseLoader implements EnginePart {
                         queue -> queue.leases().load(stored.lease()), () -> recordsWithoutQueue.add(record.id));
     }
 
-    /** Gives the loaded messages their counts, drops leases whose message is gone, and sends away what was received too often. */
+    /**
+     * Restores the receive counts of loaded messages, deletes leases whose message no longer exists, and dead-letters
+     * messages that were received too often.
+     */
     @Override
     public void load() {
         for (var queue : queues.all()) {

@@ -12,21 +12,27 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Holds the lowest free file descriptors, so that sockets which are opened meanwhile to listen get higher ones than the connections
- * that come later. When a process is killed, Linux closes its files from the highest descriptor down: a client that is cut off first
- * would connect once more to the port that is about to close, and Artemis' client waits out its {@code callTimeout} there.
+ * Reserves the lowest free file descriptors, so that listening sockets opened in the meantime get higher descriptors
+ * than later client connections.
+ *
+ * <p>When a process is killed, Linux closes its files from the highest descriptor down. A client that is disconnected
+ * first would reconnect to a port that is about to close, and the Artemis client would then wait for its full
+ * {@code callTimeout}.
  */
 final class LowDescriptors implements Closeable {
     private static final Path NOTHING = Path.of("/dev/null");
     private static final int MOST = 1_000;
-    /** Of those that the process may still open: the engine needs some itself. */
+    /**
+     * The divisor that limits the reservation to a fraction of the free descriptors, because the engine needs some
+     * itself.
+     */
     private static final int SHARE = 4;
 
     private final List<FileChannel> held = new ArrayList<>();
 
     private LowDescriptors() {}
 
-    /** On other systems than Unix none. */
+    /** Reserves the descriptors. Reserves none on non-Unix systems. */
     static LowDescriptors hold() throws IOException {
         var low = new LowDescriptors();
         if (Files.isReadable(NOTHING)

@@ -17,15 +17,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Calls a hook on the plugins that have it. Artemis calls each of eight hooks on all of some fifteen plugins for every message, and most
- * of these calls end in a chain of empty default methods.
+ * Invokes each message hook only on the plugins that override it. Artemis calls eight hooks on about fifteen plugins
+ * for every message, and most of those calls end in a chain of empty default methods.
  */
 final class MessageHooks {
     private static final Logger LOG = LoggerFactory.getLogger(MessageHooks.class);
 
     private final List<ActiveMQServerMessagePlugin> plugins;
 
-    /** Each place where Artemis calls a hook has a lambda, and so a class, of its own. */
+    /**
+     * The plugins to invoke for each hook, keyed by lambda class. Each call site in Artemis has its own lambda and
+     * therefore its own class.
+     */
     private final Map<Class<?>, ActiveMQServerMessagePlugin[]> byCaller = new ConcurrentHashMap<>();
 
     private final ActiveMQServerMessagePlugin[] choosy;
@@ -36,7 +39,7 @@ final class MessageHooks {
     }
 
     boolean areOf(List<ActiveMQServerMessagePlugin> now) {
-        // plugins are added at the end, so every change shows there or in their number
+        // Plugins are always appended, so any change alters either the size or the last element.
         var size = plugins.size();
         try {
             return now.size() == size && (size == 0 || now.get(size - 1) == plugins.get(size - 1));
@@ -45,7 +48,10 @@ final class MessageHooks {
         }
     }
 
-    /** As in Artemis, a plugin refuses by an {@link ActiveMQException}; any other failure is logged. */
+    /**
+     * Invokes a hook. As in Artemis, a plugin rejects an operation by throwing {@link ActiveMQException}; any other
+     * failure is logged.
+     */
     void call(ActiveMQPluginRunnable<ActiveMQServerMessagePlugin> hook) throws ActiveMQException {
         var having = byCaller.get(hook.getClass());
         if (having == null) {
@@ -92,7 +98,10 @@ final class MessageHooks {
         return names;
     }
 
-    /** By name: a hook's default calls its older forms. */
+    /**
+     * Returns the plugins that override a method with one of the given names. Matching is by name because a hook's
+     * default implementation calls its older overloads.
+     */
     private ActiveMQServerMessagePlugin[] having(Set<String> names) {
         return plugins.stream().filter(plugin -> has(plugin, names)).toArray(ActiveMQServerMessagePlugin[]::new);
     }

@@ -9,21 +9,27 @@ import org.apache.activemq.artemis.core.config.Configuration;
 import org.apache.activemq.artemis.core.remoting.impl.netty.NettyAcceptorFactory;
 import org.apache.activemq.artemis.core.settings.impl.AddressSettings;
 
-/** What an acceptor that speaks OpenWire needs beside Artemis' defaults; {@code broker.xml} may say otherwise. */
+/**
+ * Applies the defaults that OpenWire acceptors need in addition to Artemis' own. Settings in {@code broker.xml} take
+ * precedence.
+ */
 final class OpenWireDefaults {
-    /** As in ActiveMQ Classic: the queue {@code Consumer.NAME.VirtualTopic.X} gets what is sent to the topic {@code VirtualTopic.X}. */
+    /**
+     * The address pattern of virtual topics. As in ActiveMQ Classic, the queue {@code Consumer.NAME.VirtualTopic.X}
+     * receives messages sent to the topic {@code VirtualTopic.X}.
+     */
     private static final String VIRTUAL_TOPICS = "VirtualTopic.#";
 
     private static final Map<String, String> PARAMETERS = Map.of(
             "virtualTopicConsumerWildcards",
             "Consumer.*.VirtualTopic.>;2",
-            // Artemis would reserve as much memory as a frame claims to take, before anybody has logged in
+            // Otherwise Artemis would allocate as much memory as a frame declares, even before authentication.
             "openwireMaxPacketChunkSize",
             "0");
 
     private OpenWireDefaults() {}
 
-    /** Changes nothing where no acceptor speaks it. */
+    /** Applies the defaults. Does nothing if no acceptor serves OpenWire. */
     static void applyTo(Configuration configuration) {
         var acceptors = configuration.getAcceptorConfigurations().stream()
                 .filter(OpenWireDefaults::speaksOpenWire)

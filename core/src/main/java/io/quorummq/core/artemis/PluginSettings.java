@@ -7,9 +7,9 @@ import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerPlugin;
 import org.apache.activemq.artemis.utils.XMLUtil;
 
 /**
- * A {@code <broker-plugin>} element of {@code broker.xml} that only carries settings: the program reads them and does
- * the wiring, also on nodes where no engine runs; the engine never gets to call it. Subclasses are public and have a
- * public constructor without parameters.
+ * Base class for a {@code <broker-plugin>} element in {@code broker.xml} that only carries settings. QuorumMQ reads the
+ * settings and wires up the components itself, including on nodes where no engine runs; the engine never invokes the
+ * plugin. Subclasses must be public and have a public no-argument constructor.
  */
 public abstract class PluginSettings implements ActiveMQServerPlugin {
     private Map<String, String> properties = Map.of();
@@ -23,7 +23,10 @@ public abstract class PluginSettings implements ActiveMQServerPlugin {
         return properties;
     }
 
-    /** The properties that the element has in a new home, with placeholders as there: they hold where a file lacks the element. */
+    /**
+     * Returns the default properties, which apply when the file has no such element. They match the element in a newly
+     * created instance directory, including its placeholders.
+     */
     protected Map<String, String> usual() {
         return Map.of();
     }

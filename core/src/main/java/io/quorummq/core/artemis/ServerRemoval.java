@@ -8,7 +8,10 @@ import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Takes a server away without a word to its clients, where what it would say could not be relied on. */
+/**
+ * Disconnects clients and stops a server without sending any further responses. Used when those responses could not be
+ * trusted.
+ */
 final class ServerRemoval {
     private static final Logger LOG = LoggerFactory.getLogger(ServerRemoval.class);
 
@@ -18,14 +21,18 @@ final class ServerRemoval {
         this.server = server;
     }
 
-    /** Lets nobody in and everybody out, without a word: whatever is said now could be taken for an answer. */
+    /**
+     * Stops accepting connections and closes all existing ones without sending anything, because a client could mistake
+     * anything sent now for a valid response.
+     */
     void cutConnections() {
         cut(any -> true);
     }
 
     /**
-     * Before an orderly stop; nobody is let in any more, by any protocol. Artemis closes the sessions of OpenWire and goes on
-     * answering for them: it ignores the acknowledgement of what it has taken back, and confirms the commit.
+     * Closes OpenWire connections before an orderly stop, and stops accepting connections for all protocols. Artemis
+     * closes OpenWire sessions but keeps responding on their behalf: it ignores acknowledgements of messages that it
+     * has already released, yet confirms the commit.
      */
     void cutOpenWire() {
         cut(connection -> OpenWire.PROTOCOL.equals(connection.getProtocolName()));
@@ -46,7 +53,10 @@ final class ServerRemoval {
         }
     }
 
-    /** As Artemis does it after an I/O error: counters and ids are not stored. */
+    /**
+     * Stops the server as Artemis does after an I/O error, without storing counters and ids. Waits no longer than the
+     * given limit.
+     */
     void stop(Duration limit) {
         var stopping = new Thread(this::stopWithoutWriting, "abandon-" + server.getNodeID());
         stopping.setDaemon(true);

@@ -24,7 +24,10 @@ import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 import org.apache.activemq.artemis.spi.core.protocol.SessionCallback;
 import org.jspecify.annotations.Nullable;
 
-/** The side of the engine's server that lets clients in: their sessions are {@link TenantSession}s, where Artemis would make its own. */
+/**
+ * The base class of the engine's server, responsible for authenticating clients and creating their sessions. It creates
+ * {@link TenantSession}s instead of Artemis' own sessions.
+ */
 abstract class SessionServer extends ActiveMQServerImpl {
     private static final VarHandle SESSIONS =
             PrivateField.of(ActiveMQServerImpl.class, "sessions", ConcurrentMap.class);
@@ -34,7 +37,10 @@ abstract class SessionServer extends ActiveMQServerImpl {
     private final CredentialSecurityManager security;
     private final Admission admission;
 
-    /** Whose session is being made: Artemis does not say so when the session asks for what it needs. */
+    /**
+     * The user whose session is being created on this thread. Artemis does not pass the user when the new session looks
+     * up its dependencies.
+     */
     private final ThreadLocal<@Nullable String> newcomer = new ThreadLocal<>();
 
     SessionServer(Configuration configuration, CredentialSecurityManager security, EngineContext context) {
@@ -43,7 +49,7 @@ abstract class SessionServer extends ActiveMQServerImpl {
         this.admission = new Admission(this, context, security);
     }
 
-    /** What a session delivers through, in place of its protocol's own. */
+    /** Wraps a protocol's session callback. The session delivers messages through the returned callback. */
     abstract SessionCallback around(SessionCallback callback);
 
     Admission admission() {
@@ -67,7 +73,7 @@ abstract class SessionServer extends ActiveMQServerImpl {
         return user;
     }
 
-    /** Every session of a client passes here, whatever its protocol. */
+    /** Creates a session. Called for every client session, regardless of protocol. */
     @Override
     protected ServerSessionImpl internalCreateSession(
             String name,
@@ -89,7 +95,7 @@ abstract class SessionServer extends ActiveMQServerImpl {
             boolean isLegacyProducer)
             throws Exception {
         if (OpenWire.PROTOCOL.equals(connection.getProtocolName())) {
-            // The connection has no client id yet when its user logs in.
+            // Check the client id here, because the connection does not have one yet when its user logs in.
             security.checkClientId(username, connection.getClientID(), connection);
         }
         var converting = callback == null ? null : around(callback);
@@ -138,7 +144,7 @@ abstract class SessionServer extends ActiveMQServerImpl {
         }
     }
 
-    @SuppressWarnings("unchecked") // as Artemis declares it
+    @SuppressWarnings("unchecked") // The cast matches the field's declaration in Artemis.
     private TenantSession registered(TenantSession session) throws Exception {
         ((Map<String, ServerSession>) SESSIONS.get(this)).put(session.getName(), session);
         ((AtomicLong) SESSIONS_EVER.get(this)).incrementAndGet();
@@ -150,7 +156,10 @@ abstract class SessionServer extends ActiveMQServerImpl {
         return session;
     }
 
-    /** Sessions get one of ours; elsewhere Artemis takes it for its own class. */
+    /**
+     * Returns QuorumMQ's security store while a session is being created, and Artemis' own otherwise. Other code in
+     * Artemis casts the store to its own class.
+     */
     @Override
     public SecurityStore getSecurityStore() {
         var artemis = super.getSecurityStore();

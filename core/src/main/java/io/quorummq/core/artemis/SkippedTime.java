@@ -10,11 +10,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** Does at once what fell due when the clock was put forward; the timers would notice it up to a second later. */
+/**
+ * Immediately processes everything that became due when the clock was advanced. The regular timers would notice up to a
+ * second later.
+ */
 record SkippedTime(EngineContext context) {
     private static final long STEP_SECONDS_MAX = 60;
 
-    /** What waits in memory comes first, since it was due before what waits in buckets. */
+    /**
+     * Releases due messages and removes expired ones. Delayed messages in memory are released first, because they were
+     * due before those in buckets.
+     */
     void catchUp() {
         var now = context.now();
         var queues = context.queues().all();

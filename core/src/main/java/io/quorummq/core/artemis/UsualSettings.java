@@ -7,7 +7,7 @@ import org.apache.activemq.artemis.core.server.JournalType;
 import org.apache.activemq.artemis.core.settings.impl.AddressSettings;
 import org.apache.activemq.artemis.core.settings.impl.DiskFullMessagePolicy;
 
-/** What a {@code broker.xml} of ours says of the disk and the journal, for files that say nothing of it. */
+/** Applies QuorumMQ's disk and journal defaults to a {@code broker.xml} that does not specify these settings. */
 final class UsualSettings {
     static final long MIN_DISK_FREE_BYTES = 256L << 20;
 
@@ -15,25 +15,34 @@ final class UsualSettings {
     private static final int JOURNAL_POOL_FILES = 2;
     private static final int JOURNAL_COMPACT_MIN_FILES = 5;
 
-    /** The buffer grows as needed. Artemis' default of 8,192 takes 32 KB, more than all the rest of a queue. */
+    /**
+     * The initial size of a queue's buffer, which grows as needed. Artemis' default of 8,192 takes 32 KB, more than the
+     * rest of a queue.
+     */
     private static final int QUEUE_BUFFER_MESSAGES = 64;
 
     private UsualSettings() {}
 
-    /** Before the file is read, which goes on from these; a share of the disk that it allows counts when it names no bytes. */
+    /**
+     * Sets the defaults before the file is parsed, so that the file can override them. If the file limits disk usage by
+     * percentage, that limit applies unless the file also specifies a minimum of free bytes.
+     */
     static void before(Configuration artemis, boolean hasDiskShare) {
-        // Artemis would look for its native journal, and say at every start that it is not there
+        // Otherwise Artemis would look for its native journal library and log at every start that it is missing.
         artemis.setJournalType(JournalType.NIO)
                 .setConfigurationFileRefreshPeriod(-1)
                 .setJournalPoolFiles(JOURNAL_POOL_FILES)
                 .setJournalCompactMinFiles(JOURNAL_COMPACT_MIN_FILES)
                 .setDiskScanPeriod(DISK_SCAN_MILLIS)
                 .setMinDiskFree(hasDiskShare ? -1 : MIN_DISK_FREE_BYTES)
-                // in the order of the file
+                // Preserves the order of the file.
                 .setAcceptorConfigurations(new LinkedHashSet<>());
     }
 
-    /** Senders are refused when the disk is full, and not left waiting, unless the file says so. */
+    /**
+     * Sets the address defaults after the file is parsed. Unless the file specifies otherwise, producers are rejected
+     * rather than blocked when the disk is full.
+     */
     static void after(Configuration artemis) {
         var all = artemis.getAddressSettings()
                 .computeIfAbsent(

@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** The Apache Artemis engine: embedded, extended at its own seams, and hidden behind the port of the CMQ rules. */
+/**
+ * The embedded Apache Artemis engine. It is customized through Artemis' extension points and hidden behind the broker
+ * interface that the CMQ API uses.
+ */
 @NullMarked
 package io.quorummq.core.artemis;
 

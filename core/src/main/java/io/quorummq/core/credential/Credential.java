@@ -13,11 +13,12 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One login: the id, which is the user name of JMS and AMQP, and the key, which is the password there and the HMAC key
- * of signed HTTP requests.
+ * A credential, consisting of an ID and a key. For JMS and AMQP they are the user name and the password; for signed
+ * HTTP requests the key is the HMAC key.
  *
- * @param olderKey the key before this one, as long as it is valid too
- * @param roles what {@code <security-settings>} grant permissions to; null where none were ever given, which allows everything
+ * @param olderKey the previous key, for as long as it is still valid
+ * @param roles the roles to which {@code <security-settings>} grant permissions; null if none were ever assigned,
+ *     which allows everything
  */
 public record Credential(
         String secretId,
@@ -25,19 +26,22 @@ public record Credential(
         @Nullable String olderKey,
         @Nullable Set<String> roles,
         TenantName tenant) {
-    /** Whoever has this role may do everything, whatever {@code <security-settings>} say. */
+    /** The role that has all permissions, regardless of {@code <security-settings>}. */
     public static final String ADMINISTRATOR = "quorummq-admin";
 
     private static final String SIGNING_PREFIX = "AKID";
     private static final String GENERATED = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789";
     private static final int GENERATED_CHARACTERS = 32;
     private static final Pattern ID = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._@-]{0,127}");
-    /** Visible ASCII only, which every protocol's own string preparation leaves as it is. */
+    /** Allows only visible ASCII characters, which no protocol's string normalization changes. */
     private static final Pattern KEY = Pattern.compile("[\\x21-\\x7e]{1,256}");
-    /** As broker.xml can name it. */
+    /** Matches the role names that broker.xml can express. */
     private static final Pattern ROLE = Pattern.compile("[^\\s,\\p{Cntrl}]{1,128}");
 
-    /** Refuses with {@link CredentialException} what cannot be stored or sent unchanged by every protocol. */
+    /**
+     * Throws {@link CredentialException} for values that cannot be stored or that some protocol cannot transmit
+     * unchanged.
+     */
     public Credential {
         if (!ID.matcher(secretId).matches()) {
             throw new CredentialException("secretId \"" + CredentialException.shown(secretId)
@@ -53,12 +57,12 @@ public record Credential(
         }
     }
 
-    /** Of the default tenant. */
+    /** Creates a credential of the default tenant. */
     public Credential(String secretId, String secretKey, @Nullable String olderKey, @Nullable Set<String> roles) {
         this(secretId, secretKey, olderKey, roles, TenantName.DEFAULT);
     }
 
-    /** A credential with one key, to which no roles were given. */
+    /** Creates a credential with one key and no assigned roles. */
     public Credential(String secretId, String secretKey) {
         this(secretId, secretKey, null, null);
     }
@@ -77,7 +81,7 @@ public record Credential(
         }
     }
 
-    /** A new credential that can sign, with 190 random bits in the id and as many in the key. */
+    /** Generates a credential that can sign requests, with 190 random bits each in the ID and the key. */
     public static Credential generate(SecureRandom random) {
         return new Credential(SIGNING_PREFIX + randomText(random), randomText(random));
     }
@@ -90,22 +94,22 @@ public record Credential(
         return text.toString();
     }
 
-    /** Whether HTTP requests can be signed by this credential: CMQ demands ids that begin with {@code AKID}. */
+    /** Returns whether this credential can sign HTTP requests. CMQ requires an ID that begins with {@code AKID}. */
     public boolean canSign() {
         return canSign(secretId);
     }
 
-    /** Whether an id of this form can sign HTTP requests. */
+    /** Returns whether a credential with this ID can sign HTTP requests. */
     public static boolean canSign(String secretId) {
         return secretId.startsWith(SIGNING_PREFIX);
     }
 
-    /** The same with these roles alone; none allow nothing. */
+    /** Returns a copy with exactly these roles. An empty collection allows nothing. */
     public Credential withRoles(Collection<String> names) {
         return new Credential(secretId, secretKey, olderKey, Set.copyOf(names), tenant);
     }
 
-    /** The same of this tenant; refuses a name that no tenant can have. */
+    /** Returns a copy that belongs to the named tenant. Throws if the tenant name is invalid. */
     public Credential in(String name) {
         try {
             return new Credential(secretId, secretKey, olderKey, roles, new TenantName(name));
@@ -114,7 +118,10 @@ public record Credential(
         }
     }
 
-    /** The same with a new key; the one it has stays valid. Refuses a third. */
+    /**
+     * Returns a copy with a new key, in which the current key stays valid. Throws if the credential already has two
+     * keys.
+     */
     public Credential withKey(String newKey) {
         if (olderKey != null) {
             throw new CredentialException(
@@ -123,37 +130,37 @@ public record Credential(
         return newKey.equals(secretKey) ? this : new Credential(secretId, newKey, secretKey, roles, tenant);
     }
 
-    /** The same with its newest key alone. */
+    /** Returns a copy that has only the newest key. */
     public Credential withoutOlderKey() {
         return new Credential(secretId, secretKey, null, roles, tenant);
     }
 
-    /** The keys that are valid, the newest first. */
+    /** Returns the valid keys, newest first. */
     public List<String> keys() {
         return olderKey == null ? List.of(secretKey) : List.of(secretKey, olderKey);
     }
 
-    /** Those that can sign and answer SCRAM: all but hashes. */
+    /** Returns the keys that are not hashed. Only these can be used for signing and for SCRAM. */
     public List<String> clearKeys() {
         return keys().stream().filter(key -> !HashedKey.isHashed(key)).toList();
     }
 
-    /** Whether it may do everything in its tenant, whatever {@code <security-settings>} say. */
+    /** Returns whether the credential has all permissions in its tenant, regardless of {@code <security-settings>}. */
     public boolean isUnlimited() {
         return roles == null || roles.contains(ADMINISTRATOR);
     }
 
-    /** Whether it may do everything in the whole cluster. */
+    /** Returns whether the credential has all permissions in the whole cluster. */
     public boolean isAdministrator() {
         return tenant.isDefault() && isUnlimited();
     }
 
-    /** Whether nobody loses anything when this one takes the place of the other. */
+    /** Returns whether this credential can replace the other one without removing any key or permission. */
     boolean includes(Credential other) {
         return keys().containsAll(other.keys()) && allowsAllOf(other);
     }
 
-    /** Whether it has every role of the other. */
+    /** Returns whether this credential belongs to the same tenant as the other one and has all of its roles. */
     public boolean allowsAllOf(Credential other) {
         if (!tenant.equals(other.tenant)) {
             return false;
@@ -162,7 +169,7 @@ public record Credential(
                 || (roles != null && other.roles != null && !other.isUnlimited() && roles.containsAll(other.roles));
     }
 
-    /** The id alone: a key must not reach a log by accident. */
+    /** Returns only the ID, so that a key cannot reach a log by accident. */
     @Override
     public String toString() {
         return "Credential[" + secretId + "]";

@@ -12,7 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The credentials of a cluster as a node knows them: one text in the form of a credential file, replaced as a whole. Thread-safe.
+ * A node's copy of the cluster's credentials. They are held as one text in the format of a credential file, which is
+ * replaced as a whole. Thread-safe.
  */
 public final class CredentialBook implements Credentials {
     private static final Logger LOG = LoggerFactory.getLogger(CredentialBook.class);
@@ -23,9 +24,9 @@ public final class CredentialBook implements Credentials {
     private volatile CredentialLines lines;
 
     /**
-     * Refuses a malformed text with {@link CredentialException}.
+     * Parses the text, and throws {@link CredentialException} if it is malformed.
      *
-     * @param source what refusals call the text
+     * @param source the name of the text in error messages
      */
     public CredentialBook(String source, String text) {
         this.source = source;
@@ -37,37 +38,45 @@ public final class CredentialBook implements Credentials {
         return Optional.ofNullable(lines.byId().get(secretId));
     }
 
-    /** All credentials, in the order of the text. */
+    /** Returns all credentials in the order in which they appear in the text. */
     public List<Credential> list() {
         return List.copyOf(lines.byId().values());
     }
 
-    /** The text as it stands, comments included. */
+    /** Returns the current text, including comments. */
     public String text() {
         return text(lines);
     }
 
-    /** What the text would be with one more credential; refuses an id that exists. */
+    /** Returns the text with the credential added, without changing this instance. Throws if the ID already exists. */
     public String with(Credential added) {
         return text(lines.with(added));
     }
 
-    /** What the text would be with these credentials below a comment; refuses an id that exists. */
+    /**
+     * Returns the text with the credentials added below a comment, without changing this instance. Throws if an ID
+     * already exists.
+     */
     public String withAll(String comment, List<Credential> added) {
         return text(lines.withAll(comment, added));
     }
 
-    /** What the text would be with this credential in place of the one of the same id; refuses an id that does not exist. */
+    /**
+     * Returns the text with the change applied to one credential, without changing this instance. Throws if the ID does
+     * not exist.
+     */
     public String changed(String secretId, UnaryOperator<Credential> change) {
         return text(lines.changed(secretId, change));
     }
 
-    /** What the text would be without a credential; refuses an id that does not exist. */
+    /**
+     * Returns the text with one credential removed, without changing this instance. Throws if the ID does not exist.
+     */
     public String without(String secretId) {
         return text(lines.without(secretId));
     }
 
-    /** Takes over another text; refuses a malformed one, and then the old one stays. */
+    /** Replaces the text. If the new text is malformed, throws and keeps the old one. */
     public synchronized void replaceBy(String text) {
         var next = read(text);
         for (var credential : lines.byId().values()) {
@@ -78,12 +87,15 @@ public final class CredentialBook implements Credentials {
         lines = next;
     }
 
-    /** The listener gets each id whose credential is gone, or has lost a key or a role, from {@link #tellRemoved}. */
+    /**
+     * Registers a listener that {@link #tellRemoved} calls with the ID of each credential that was removed or has lost
+     * a key or a role.
+     */
     public void onRemoved(Consumer<String> listener) {
         removalListeners.add(listener);
     }
 
-    /** Tells the listeners what is gone since the last call. */
+    /** Notifies the listeners of the credentials that were removed or restricted since the last call. */
     public void tellRemoved() {
         List<String> gone;
         synchronized (this) {

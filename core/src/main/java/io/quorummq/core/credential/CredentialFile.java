@@ -35,11 +35,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The credentials in one small file that only its owner may read, one a line.
+ * Stores credentials, one per line, in a small file that only its owner may read.
  *
- * <p>Look-ups notice a change by another process within {@value #LOOK_MILLIS} ms, without a thread of their own. A file
- * that is broken or gone while the node runs leaves the last good content in force and is reported once. Changes are
- * atomic and durable when the call returns, and exclude each other across processes.
+ * <p>Lookups notice a change by another process within {@value #LOOK_MILLIS} ms, without a background thread. If the
+ * file becomes malformed or is deleted while the node runs, the last valid content stays in effect and the problem is
+ * logged once. Changes are atomic, durable when the call returns, and mutually exclusive across processes.
  */
 public final class CredentialFile implements Credentials {
     private static final Logger LOG = LoggerFactory.getLogger(CredentialFile.class);
@@ -65,7 +65,7 @@ public final class CredentialFile implements Credentials {
     }
 
     /**
-     * Reads the file; refuses with {@link CredentialException} one that is missing or malformed.
+     * Reads the file, and throws {@link CredentialException} if it is missing or malformed.
      *
      * @param nanoTime a monotonic clock, {@code System::nanoTime} outside tests
      */
@@ -73,7 +73,7 @@ public final class CredentialFile implements Credentials {
         return new CredentialFile(file.toAbsolutePath(), nanoTime);
     }
 
-    /** Makes the file with one credential and reads it; refuses when it exists. */
+    /** Creates the file with one credential and opens it. Throws if the file already exists. */
     public static CredentialFile create(Path file, Credential first, LongSupplier nanoTime) {
         var path = file.toAbsolutePath();
         try {
@@ -97,33 +97,39 @@ public final class CredentialFile implements Credentials {
         return Optional.ofNullable(content.lines.byId().get(secretId));
     }
 
-    /** All credentials in the order of the file, read now. */
+    /** Checks the file for changes and returns all credentials in file order. */
     public List<Credential> list() {
         look();
         return List.copyOf(content.lines.byId().values());
     }
 
-    /** Refuses an id that exists. */
+    /** Adds a credential. Throws if its ID already exists. */
     public void add(Credential added) {
         change(lines -> lines.with(added));
     }
 
-    /** Refuses an id that does not exist. */
+    /** Changes a credential. Throws if the ID does not exist. */
     public void change(String secretId, UnaryOperator<Credential> change) {
         change(lines -> lines.changed(secretId, change));
     }
 
-    /** Refuses an id that does not exist. */
+    /** Removes a credential. Throws if the ID does not exist. */
     public void remove(String secretId) {
         change(lines -> lines.without(secretId));
     }
 
-    /** The listener gets each id whose credential is gone, or has lost a key or a role, from {@link #poll}. */
+    /**
+     * Registers a listener that {@link #poll} calls with the ID of each credential that was removed or has lost a key
+     * or a role.
+     */
     public void onRemoved(Consumer<String> listener) {
         removalListeners.add(listener);
     }
 
-    /** Looks at the file now and tells the listeners what is gone since the last call; meant for a timer. */
+    /**
+     * Checks the file for changes and notifies the listeners of the credentials that were removed or restricted since
+     * the last call. Meant to be called by a timer.
+     */
     public synchronized void poll() {
         look();
         var gone = List.copyOf(removed);
@@ -141,7 +147,7 @@ public final class CredentialFile implements Credentials {
         }
     }
 
-    /** Takes over the file's content if the file is another one than at the last look. */
+    /** Reloads the file if it has changed since the last check. */
     private synchronized void look() {
         var stamp = Stamp.of(file);
         if (stamp.equals(content.stamp)) {
@@ -162,7 +168,10 @@ public final class CredentialFile implements Credentials {
         }
     }
 
-    /** Whoever looks first notes what is gone, so that it is told even if it came and went between two polls. */
+    /**
+     * Replaces the content and records the removed credentials. Every reload records them, so that a credential is
+     * reported even if it was added and removed between two polls.
+     */
     private void replaceBy(Content next) {
         for (var credential : content.lines.byId().values()) {
             if (!next.lines.includes(credential)) {
@@ -229,10 +238,11 @@ public final class CredentialFile implements Credentials {
         return directory;
     }
 
-    /** What the file held when it looked like this. */
+    /** The content of the file together with its stamp at the time it was read. */
     private record Content(Stamp stamp, CredentialLines lines) {
         static Content read(Path file) {
-            // the stamp first: a file replaced meanwhile is then read once more, not missed
+            // The stamp is taken first, so that a file that is replaced in the meantime is read again rather than
+            // missed.
             var stamp = Stamp.of(file);
             try {
                 if (stamp.size > FILE_BYTES_MAX) {
@@ -253,7 +263,7 @@ public final class CredentialFile implements Credentials {
         }
     }
 
-    /** What tells one state of the file from another without reading it. */
+    /** The file attributes that reveal a change without reading the file. */
     private record Stamp(
             @Nullable FileTime modified,
             long size,
@@ -263,7 +273,7 @@ public final class CredentialFile implements Credentials {
                 var attributes = Files.readAttributes(file, BasicFileAttributes.class);
                 return new Stamp(attributes.lastModifiedTime(), attributes.size(), attributes.fileKey());
             } catch (IOException e) {
-                // whoever reads the file next gets the reason
+                // The next attempt to read the file reports the cause.
                 return new Stamp(null, -1, null);
             }
         }

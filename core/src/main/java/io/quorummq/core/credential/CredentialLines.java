@@ -13,10 +13,11 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The text of a credential file: one credential a line, {@code secretId secretKey}, then {@code roles=a,b}, {@code tenant=t} and {@code
- * older-key=KEY} where it has them; blank lines and lines that begin with {@code #} are comments and survive changes.
+ * The parsed text of a credential file. Each credential is one line: {@code secretId secretKey}, optionally followed by
+ * {@code roles=a,b}, {@code tenant=t} and {@code older-key=KEY}. Blank lines and lines that begin with {@code #} are
+ * comments and are preserved by changes.
  *
- * <p>The first release knows lines of two words alone, and refuses a text with any other.
+ * <p>The first release supports only lines of two words and rejects a text that contains any other.
  */
 final class CredentialLines {
     static final int CREDENTIALS_MAX = 10_000;
@@ -26,7 +27,7 @@ final class CredentialLines {
     private static final String OLDER_KEY = "older-key=";
     private static final Pattern BLANKS = Pattern.compile("[ \\t]+");
     private static final Pattern COMMA = Pattern.compile(",");
-    /** Those of editors and of Chinese keyboards, which look like one. */
+    /** Matches other whitespace that looks like a space, which editors and Chinese input methods produce. */
     private static final Pattern OTHER_BLANK = Pattern.compile("[\\p{IsWhite_Space}&&[^ \\t]]");
 
     private final String source;
@@ -34,9 +35,9 @@ final class CredentialLines {
     private final Map<String, Credential> byId = new LinkedHashMap<>();
 
     /**
-     * Refuses malformed lines, ids that appear twice and too many of them, with the number of the line.
+     * Parses the lines. Malformed lines, duplicate IDs and too many credentials are rejected with the line number.
      *
-     * @param source what the refusals call the text, usually a path
+     * @param source the name of the text in error messages, usually a path
      */
     CredentialLines(String source, List<String> lines) {
         this.source = source;
@@ -56,17 +57,17 @@ final class CredentialLines {
         }
     }
 
-    /** By secretId, in the order of the lines; not to be changed. */
+    /** Returns the credentials keyed by secretId, in line order. The map must not be modified. */
     Map<String, Credential> byId() {
         return byId;
     }
 
-    /** One string a line, without line ends. */
+    /** Returns the lines without their terminators. */
     List<String> lines() {
         return lines;
     }
 
-    /** These lines and one more; refuses an id that is there already. */
+    /** Returns a copy with the credential appended. Throws if its ID already exists. */
     CredentialLines with(Credential added) {
         if (byId.containsKey(added.secretId())) {
             throw new CredentialException(
@@ -77,7 +78,7 @@ final class CredentialLines {
         return new CredentialLines(source, more);
     }
 
-    /** These lines, then a comment and these credentials, whose ids must be new. */
+    /** Returns a copy with a comment and the credentials appended. Their IDs must be new. */
     CredentialLines withAll(String comment, List<Credential> added) {
         var more = new ArrayList<>(lines);
         more.add("# " + comment);
@@ -85,18 +86,21 @@ final class CredentialLines {
         return new CredentialLines(source, more);
     }
 
-    /** These lines with the credential of this id as it is after the change; refuses an id that is not there. */
+    /** Returns a copy with the change applied to one credential. Throws if the ID does not exist. */
     CredentialLines changed(String secretId, UnaryOperator<Credential> change) {
         return replaced(secretId, found -> List.of(line(change.apply(found))));
     }
 
-    /** Whether whoever logged in by this credential can go on: no key and no role of it is gone. */
+    /**
+     * Returns whether the credential still exists with all its keys and roles, so that clients that logged in with it
+     * can continue.
+     */
     boolean includes(Credential credential) {
         var now = byId.get(credential.secretId());
         return now != null && now.includes(credential);
     }
 
-    /** These lines without the one of this id; refuses an id that is not there. */
+    /** Returns a copy without the given credential. Throws if the ID does not exist. */
     CredentialLines without(String secretId) {
         return replaced(secretId, found -> List.of());
     }
@@ -149,7 +153,7 @@ final class CredentialLines {
             } else if (word.startsWith(TENANT) && tenant == null) {
                 tenant = word.substring(TENANT.length());
             } else {
-                // not shown: it may be a part of a key
+                // The word is not shown, because it may be part of a key.
                 throw new CredentialException("the two words secretId and secretKey may be followed only by " + ROLES
                         + "NAME,NAME, " + TENANT + "NAME and " + OLDER_KEY + "KEY, each at most once");
             }
@@ -158,7 +162,10 @@ final class CredentialLines {
         return tenant == null ? read : read.in(tenant);
     }
 
-    /** Two words where they say it all, for those who read no more. */
+    /**
+     * Formats a credential. Uses only two words if possible, so that versions that support nothing else can read the
+     * line.
+     */
     static String line(Credential credential) {
         var line = new StringBuilder(credential.secretId()).append(' ').append(credential.secretKey());
         var roles = credential.roles();

@@ -5,22 +5,22 @@ import io.quorummq.core.tenant.TenantName;
 import java.util.Optional;
 
 /**
- * The credentials that are valid now.
+ * Looks up the credentials that are currently valid.
  *
- * <p>Any login name may exist; only names that begin with {@code AKID} can also sign HTTP requests. Look-ups are cheap
- * enough for every request, may come from any thread, and see an added or removed credential at once.
+ * <p>A credential may have any login name, but only names that begin with {@code AKID} can also sign HTTP requests.
+ * Lookups are cheap enough for every request, are thread-safe, and reflect an added or removed credential immediately.
  */
 @FunctionalInterface
 public interface Credentials {
-    /** The credential of exactly this id, compared with regard to case. */
+    /** Returns the credential with exactly this ID. The comparison is case-sensitive. */
     Optional<Credential> find(String secretId);
 
-    /** Whether there are some of which only the hash of a password is known, which SCRAM cannot be answered with. */
+    /** Returns whether any credential has only a hashed password, which cannot be used for SCRAM. */
     default boolean haveHashes() {
         return false;
     }
 
-    /** One that belongs to this tenant, if they can be listed. */
+    /** Returns any credential of the tenant, if this implementation can list credentials. */
     default Optional<Credential> anyOf(TenantName tenant) {
         return Optional.empty();
     }

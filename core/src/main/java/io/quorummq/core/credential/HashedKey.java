@@ -11,8 +11,8 @@ import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
 
 /**
- * A key of which only a hash is known, as Artemis writes passwords: {@code ENC(iterations:salt:hash)}. It can be compared with a
- * password, and neither sign a request nor answer SCRAM.
+ * A key that is stored only as a hash, in Artemis' password format {@code ENC(iterations:salt:hash)}. It can verify a
+ * password, but cannot be used for signing requests or for SCRAM.
  */
 public final class HashedKey {
     private static final String PREFIX = "ENC(";
@@ -33,12 +33,12 @@ public final class HashedKey {
         this.hash = hash;
     }
 
-    /** Whether a stored key is a hash. */
+    /** Returns whether a stored key is a hash. */
     public static boolean isHashed(String key) {
         return key.startsWith(PREFIX) && of(key).isPresent();
     }
 
-    /** The hash that a stored key is; empty if it is none. */
+    /** Parses a stored key as a hash, or returns an empty result if it is not one. */
     public static Optional<HashedKey> of(String key) {
         var form = FORM.matcher(key);
         return form.matches()
@@ -51,7 +51,7 @@ public final class HashedKey {
                 : Optional.empty();
     }
 
-    /** The stored form of a password's hash. */
+    /** Hashes a password and returns the stored form of the hash. */
     public static String make(String password, SecureRandom random) {
         var salt = new byte[SALT_BYTES];
         random.nextBytes(salt);
@@ -59,7 +59,7 @@ public final class HashedKey {
                 + HEX.formatHex(hash(password, salt, ITERATIONS, HASH_BYTES)) + ")";
     }
 
-    /** Whether this is the hash of the password; takes as long as the hash was made to take. */
+    /** Returns whether the password matches this hash. The time taken depends on the hash's iteration count. */
     public boolean isOf(String password) {
         return MessageDigest.isEqual(hash, hash(password, salt, iterations, hash.length));
     }

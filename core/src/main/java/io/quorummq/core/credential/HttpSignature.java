@@ -21,10 +21,10 @@ import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Signs CMQ's HTTP requests and verifies their signatures.
+ * Signs CMQ HTTP requests and verifies their signatures.
  *
- * <p>One instance serves all threads. It keeps one {@link Mac} per thread and method, keyed anew when another one
- * comes by, because making one costs more than using it.
+ * <p>One instance serves all threads. It caches one {@link Mac} per thread and signature method and reinitializes it
+ * when the key changes, because creating one costs more than using it.
  */
 public final class HttpSignature {
     private static final LeftOut[] VARIANTS = LeftOut.values();
@@ -32,15 +32,16 @@ public final class HttpSignature {
     private final ThreadLocal<EnumMap<SignatureMethod, KeyedMac>> macs =
             ThreadLocal.withInitial(() -> new EnumMap<>(SignatureMethod.class));
 
-    /** The value of the parameter {@code Signature} for this request; a signature it already has is ignored. */
+    /** Returns the value of the {@code Signature} parameter for the request. An existing signature is ignored. */
     public String sign(Credential credential, SignedRequest request, String path) {
         return new String(signature(credential.secretKey(), request, path, LeftOut.NOTHING), ISO_8859_1);
     }
 
     /**
-     * Whether the request's own parameter {@code Signature} was made with a key of this credential, for any of these paths
-     * and any of the ways in which SDKs leave out values: all signed, none that begins with {@code @} (POST only), none
-     * that is empty. Compares in constant time. The caller checks the request's age and whether its id can sign.
+     * Returns whether the request's {@code Signature} parameter was computed with a key of this credential for any of
+     * the given paths. Accepts each way in which SDKs omit values from the signature: omitting none, omitting those
+     * that begin with {@code @} (POST only), or omitting empty ones. Compares in constant time. The caller must check
+     * the request's age and whether its ID can sign.
      */
     public boolean verify(Credential credential, SignedRequest request, List<String> paths) {
         return credential.clearKeys().stream().anyMatch(key -> verify(key, request, paths));
@@ -67,7 +68,7 @@ public final class HttpSignature {
         return false;
     }
 
-    /** Whether a signature is that of this very text. */
+    /** Returns whether the signature was computed over exactly this text. */
     boolean isMadeOf(Credential credential, String text, SignatureMethod method, String signature) {
         return MessageDigest.isEqual(signature(credential.secretKey(), text, method), signature.getBytes(ISO_8859_1));
     }
@@ -81,7 +82,7 @@ public final class HttpSignature {
         return Base64.getEncoder().encode(mac.of(key, text.getBytes(UTF_8)));
     }
 
-    /** One thread's Mac, and the key that it holds. */
+    /** One thread's Mac and the key with which it is initialized. */
     private static final class KeyedMac {
         private final Mac mac;
         private @Nullable String held;
@@ -108,7 +109,7 @@ public final class HttpSignature {
         }
     }
 
-    /** The request's parameters and their signature, encoded for a query or a body. */
+    /** Returns the request's parameters and their signature, URL-encoded for a query string or a form body. */
     public String signedForm(Credential credential, String method, URI address, Map<String, String> unsigned) {
         var parameters = new TreeMap<>(unsigned);
         parameters.put(

@@ -13,7 +13,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs who was not let in and why, at most {@value #LINES_MAX} lines a minute, so that no client can fill the log. */
+/**
+ * Logs rejected logins or operations with their reasons. At most {@value #LINES_MAX} lines are logged per minute, so
+ * that no client can flood the log.
+ */
 public final class Refusals {
     private static final Logger LOG = LoggerFactory.getLogger(Refusals.class);
     private static final int LINES_MAX = 20;
@@ -29,17 +32,21 @@ public final class Refusals {
     private long unlogged;
     private final Set<String> told = new HashSet<>();
 
-    /** @param refused what is refused, as a line begins with it: {@code Login} */
+    /**
+     * Creates the log.
+     *
+     * @param refused the kind of request that is rejected, as the first word of each line, such as {@code Login}
+     */
     public Refusals(String refused, InstantSource clock) {
         this.refused = refused;
         this.clock = clock;
     }
 
     /**
-     * Counts one, and logs it if there is room.
+     * Counts a rejection and logs it unless the rate limit has been reached.
      *
-     * @param user what the client claims to be
-     * @param reason only asked when it is logged; may hold what the client sent, but no key
+     * @param user the user name that the client claims
+     * @param reason evaluated only if the line is logged; may contain client input, but never a key
      */
     public synchronized void add(@Nullable String user, @Nullable String remoteAddress, Supplier<String> reason) {
         var now = clock.instant();
@@ -67,7 +74,7 @@ public final class Refusals {
         }
     }
 
-    /** As {@link #add}, but the same of the same user once in a minute, however often it is tried. */
+    /** Works like {@link #add}, but logs the same reason for the same user only once per minute. */
     public synchronized void addOnce(String user, @Nullable String remoteAddress, String reason) {
         if (!clock.instant().isBefore(windowEnd)) {
             told.clear();

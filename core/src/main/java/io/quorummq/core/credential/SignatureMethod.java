@@ -8,7 +8,7 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
-/** The hash that an HTTP request's signature is made with, as its parameter {@code SignatureMethod} names it. */
+/** The HMAC algorithm of an HTTP request's signature, as specified by its {@code SignatureMethod} parameter. */
 public enum SignatureMethod {
     HMAC_SHA1("HmacSHA1"),
     HMAC_SHA256("HmacSHA256");
@@ -19,17 +19,17 @@ public enum SignatureMethod {
         this.parameterValue = parameterValue;
     }
 
-    /** The method of a request whose parameter has this value: SHA-1 for everything but {@code HmacSHA256}. */
+    /** Returns the method for a parameter value. Any value other than {@code HmacSHA256} selects SHA-1. */
     public static SignatureMethod named(@Nullable String parameterValue) {
         return HMAC_SHA256.parameterValue.equals(parameterValue) ? HMAC_SHA256 : HMAC_SHA1;
     }
 
-    /** The value of the parameter, which is also the name of the algorithm in Java. */
+    /** Returns the parameter value, which is also the algorithm's name in Java. */
     public String parameterValue() {
         return parameterValue;
     }
 
-    /** Of a text, by a {@link Mac} that is made for it alone. */
+    /** Computes the HMAC of a text with a new {@link Mac} instance. */
     public byte[] mac(byte[] key, String text) {
         try {
             var mac = Mac.getInstance(parameterValue);

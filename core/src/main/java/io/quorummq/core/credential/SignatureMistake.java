@@ -11,26 +11,26 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * Finds out why a signature is wrong, for the log of the node: whether the key is another one, or what clients most often sign
- * instead of the right text.
+ * Diagnoses an invalid signature for the node's log. It checks the most common mistakes that clients make in the string
+ * to sign; if none applies, the key is probably wrong.
  */
 public final class SignatureMistake {
     private static final String BODY = "msgBody";
 
     private final HttpSignature signatures;
 
-    /** Calculates by this. */
+    /** Creates an instance that computes signatures with the given signer. */
     public SignatureMistake(HttpSignature signatures) {
         this.signatures = signatures;
     }
 
     /**
-     * What was wrong and what was to be signed, without the bodies of messages.
+     * Describes the mistake and the expected string to sign, omitting message bodies.
      *
      * @param method {@code GET} or {@code POST}
      * @param host the Host header as received
-     * @param path the documented one for this request
-     * @param parameters decoded, with the signature that is wrong
+     * @param path the documented path for this request
+     * @param parameters the decoded parameters, including the invalid signature
      */
     public String of(Credential credential, String method, String host, String path, Map<String, String> parameters) {
         var request = new SignedRequest(method, host, parameters);

@@ -7,10 +7,11 @@ import java.util.Map;
 /**
  * The parts of an HTTP request that its signature covers.
  *
- * <p>The string to sign is {@code METHOD + host + path + "?" + key=value&...}: every parameter but {@code Signature} in
- * byte order of its key, each underscore of a key as a dot, values as decoded text.
+ * <p>The string to sign is {@code METHOD + host + path + "?" + key=value&...}. It contains every parameter except
+ * {@code Signature}, sorted by the bytes of the key, with each underscore in a key replaced by a dot and with values in
+ * decoded form.
  *
- * <p>An instance sorts its parameters once and is meant for one thread.
+ * <p>An instance sorts its parameters once and is not thread-safe.
  */
 public final class SignedRequest {
     private static final String SIGNATURE = "Signature";
@@ -22,9 +23,12 @@ public final class SignedRequest {
     private final String[] keys;
 
     /**
+     * Creates a request and sorts its parameter names.
+     *
      * @param method {@code GET} or {@code POST} in upper case
-     * @param host the Host header exactly as received or sent, its port included where there is one
-     * @param parameters decoded keys and values; not copied, and not to be changed while this request is in use
+     * @param host the Host header exactly as received or sent, including the port if there is one
+     * @param parameters the decoded keys and values; not copied, and must not be modified while this request is in
+     *     use
      */
     public SignedRequest(String method, String host, Map<String, String> parameters) {
         this.method = method;
@@ -34,22 +38,25 @@ public final class SignedRequest {
         Arrays.sort(keys, SignedRequest::compareBytes);
     }
 
-    /** The hash that the request's parameter {@code SignatureMethod} asks for. */
+    /** Returns the algorithm that the request's {@code SignatureMethod} parameter selects. */
     public SignatureMethod signatureMethod() {
         return SignatureMethod.named(parameters.get(SIGNATURE_METHOD));
     }
 
-    /** Whether it names SHA-256 as the TCP SDK's manager does, which other callers may have written for SHA-1. */
+    /**
+     * Returns whether the request names SHA-256 in the spelling of the TCP SDK's management client. Other callers may
+     * send the same value but sign with SHA-1.
+     */
     boolean maySha256() {
         return "sha256".equals(parameters.get(SIGNATURE_METHOD));
     }
 
-    /** The signature that came with the request; empty when none did. */
+    /** Returns the request's signature, or an empty string if it has none. */
     String signature() {
         return parameters.getOrDefault(SIGNATURE, "");
     }
 
-    /** What is signed, without the parameters that some SDK families leave out. */
+    /** Returns the string to sign, without the parameters that some SDK families omit. */
     String textToSign(String path, LeftOut leftOut) {
         var text = new StringBuilder(lengthAtMost(path));
         text.append(method).append(host).append(path).append('?');
@@ -66,7 +73,10 @@ public final class SignedRequest {
         return text.toString();
     }
 
-    /** Whether leaving these values out makes another string than the one with all parameters. */
+    /**
+     * Returns whether this variant has to be checked, which is the case if it omits nothing or if it yields a different
+     * string to sign for this request.
+     */
     boolean has(LeftOut leftOut) {
         if (leftOut == LeftOut.NOTHING) {
             return true;
@@ -102,7 +112,10 @@ public final class SignedRequest {
         }
     }
 
-    /** The order of the keys' UTF-8 bytes, which differs from Java's own only beyond the basic plane. */
+    /**
+     * Compares keys in the order of their UTF-8 bytes, which differs from Java's string order only outside the Basic
+     * Multilingual Plane.
+     */
     private static int compareBytes(String left, String right) {
         var shorter = Math.min(left.length(), right.length());
         for (var i = 0; i < shorter; i++) {
@@ -117,7 +130,7 @@ public final class SignedRequest {
         return Integer.compare(left.length(), right.length());
     }
 
-    /** The values that an SDK family sends but does not sign. */
+    /** The parameter values that an SDK family sends but omits from the signature. */
     enum LeftOut {
         NOTHING {
             @Override
@@ -125,7 +138,7 @@ public final class SignedRequest {
                 return false;
             }
         },
-        /** The PHP and Python SDKs leave out values that begin with an at sign, in POST requests only. */
+        /** The PHP and Python SDKs omit values that begin with an at sign, in POST requests only. */
         AT_VALUES {
             @Override
             boolean covers(String value) {

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** Who may come in: the secrets that HTTP requests are signed with and that JMS and AMQP users log in with. */
+/** Credentials for signing HTTP requests and for authenticating JMS and AMQP users. */
 @NullMarked
 package io.quorummq.core.credential;
 

@@ -12,23 +12,24 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What lies in the buckets: how many messages of which queue, and when the first of them is due. Kept in memory alone, and
- * counted anew from the buckets at every start. Times are milliseconds since the epoch. Thread-safe.
+ * Indexes the contents of the delay buckets: how many messages each queue has in each bucket, and when the first of
+ * them is due. The index is kept only in memory and is rebuilt from the buckets at every start. Times are in
+ * milliseconds since the epoch. Thread-safe.
  */
 public final class DelayIndex {
     private final Map<Bucket, Content> buckets = new HashMap<>();
     private final Map<Long, Long> byQueue = new HashMap<>();
     private long total;
 
-    /** A message for these queues lies in the bucket and is due at this time. */
+    /** Records a new message in the bucket for the given queues and due time. */
     public synchronized void add(Bucket bucket, Collection<Long> queues, long due) {
         count(bucket, queues, due);
         stays(bucket, due);
     }
 
     /**
-     * A message for these queues was found in the bucket, which is being looked through: whether it stays there is to be told
-     * by {@link #stays}.
+     * Counts a message that was found while scanning the bucket. If the message remains in the bucket, the caller must
+     * also call {@link #stays}.
      */
     public synchronized void count(Bucket bucket, Collection<Long> queues, long due) {
         var content = buckets.computeIfAbsent(bucket, empty -> new Content());
@@ -42,7 +43,7 @@ public final class DelayIndex {
         }
     }
 
-    /** A message for these queues has left the bucket. */
+    /** Records that a message for the given queues has left the bucket. */
     public synchronized void remove(Bucket bucket, Collection<Long> queues) {
         var content = buckets.get(bucket);
         if (content == null) {
@@ -63,7 +64,7 @@ public final class DelayIndex {
         }
     }
 
-    /** Forgets what is known of the bucket, which is about to be counted. */
+    /** Clears the bucket's entry before the bucket is recounted. */
     public synchronized void reset(Bucket bucket) {
         var content = buckets.remove(bucket);
         if (content != null) {
@@ -72,7 +73,10 @@ public final class DelayIndex {
         }
     }
 
-    /** The bucket is about to be looked through; what lies there for longer is to be told by {@link #stays}. */
+    /**
+     * Resets the bucket's first due time before the bucket is scanned. The caller must report the messages that remain
+     * with {@link #stays}.
+     */
     public synchronized void visited(Bucket bucket) {
         var content = buckets.get(bucket);
         if (content != null) {
@@ -80,13 +84,16 @@ public final class DelayIndex {
         }
     }
 
-    /** When the first message of the bucket is due; {@link Long#MAX_VALUE} if that is not known or there is none. */
+    /**
+     * Returns when the bucket's first message is due, or {@link Long#MAX_VALUE} if that is unknown or the bucket is
+     * empty.
+     */
     public synchronized long firstDue(Bucket bucket) {
         var content = buckets.get(bucket);
         return content == null ? Long.MAX_VALUE : content.firstDue;
     }
 
-    /** A message stays in the bucket that is due at this time. */
+    /** Records that a message with the given due time remains in the bucket. */
     public synchronized void stays(Bucket bucket, long due) {
         if (due != Long.MAX_VALUE) {
             var content = buckets.computeIfAbsent(bucket, empty -> new Content());
@@ -94,7 +101,10 @@ public final class DelayIndex {
         }
     }
 
-    /** The queue's messages are gone, wherever they lie; their places in the buckets are still taken. */
+    /**
+     * Removes the queue's counts from all buckets and returns the affected buckets. Its messages still occupy space in
+     * them.
+     */
     public synchronized List<Bucket> clear(long queue) {
         byQueue.remove(queue);
         var held = new ArrayList<Bucket>();
@@ -106,7 +116,7 @@ public final class DelayIndex {
         return held;
     }
 
-    /** The buckets in which messages of this queue lie. */
+    /** Returns the buckets that hold messages of the queue. */
     public synchronized List<Bucket> holding(long queue) {
         return buckets.entrySet().stream()
                 .filter(entry -> entry.getValue().tallies.containsKey(queue))
@@ -114,7 +124,7 @@ public final class DelayIndex {
                 .toList();
     }
 
-    /** The buckets that have to be looked at by this time, the most urgent one first. */
+    /** Returns the buckets that must be scanned by the given time, the most urgent first. */
     public synchronized List<Bucket> toVisit(long now) {
         return buckets.entrySet().stream()
                 .filter(entry -> entry.getValue().firstDue != Long.MAX_VALUE
@@ -124,26 +134,30 @@ public final class DelayIndex {
                 .toList();
     }
 
-    /** How many messages of the queue lie in buckets. */
+    /** Returns how many messages of the queue are in buckets. */
     public synchronized long count(long queue) {
         return byQueue.getOrDefault(queue, 0L);
     }
 
-    /** How many messages are known to lie in the bucket, those of deleted queues included. */
+    /** Returns how many messages are known to be in the bucket, including those of deleted queues. */
     public synchronized long messages(Bucket bucket) {
         var content = buckets.get(bucket);
         return content == null ? 0 : content.messages;
     }
 
-    /** How many messages lie in buckets. */
+    /** Returns how many messages are in all buckets. */
     public synchronized long total() {
         return total;
     }
 
-    /** When the first message is due that lies in a bucket and is for this queue; about, while messages move. */
+    /**
+     * Returns when the queue's first message in a bucket is due. The result is approximate while messages are being
+     * moved.
+     */
     public synchronized OptionalLong firstDueOf(long queue) {
         if (!byQueue.containsKey(queue)) {
-            return OptionalLong.empty(); // as most queues: they are asked at every look at the metrics
+            // Fast path for most queues, since every metrics scrape calls this for each queue.
+            return OptionalLong.empty();
         }
         return buckets.values().stream()
                 .map(content -> content.tallies.get(queue))
@@ -152,7 +166,9 @@ public final class DelayIndex {
                 .min();
     }
 
-    /** When the first message of all is due; about, while messages move. */
+    /**
+     * Returns when the first message in any bucket is due. The result is approximate while messages are being moved.
+     */
     public synchronized OptionalLong firstDue() {
         return buckets.values().stream()
                 .filter(content -> content.messages > 0 && content.firstDue != Long.MAX_VALUE)
@@ -160,7 +176,10 @@ public final class DelayIndex {
                 .min();
     }
 
-    /** How many messages lie in buckets whose first one is due between these times, the second one exclusive. */
+    /**
+     * Returns the number of messages in the buckets whose first message is due between the two times. The end is
+     * exclusive.
+     */
     public synchronized long countBetween(long from, long until) {
         return buckets.values().stream()
                 .filter(content -> content.firstDue >= from && content.firstDue < until)

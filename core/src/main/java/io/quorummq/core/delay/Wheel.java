@@ -7,18 +7,18 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Which bucket a message waits in. A bucket belongs to a span of time that comes round again: there is one for every minute
- * of the next hour, for every hour of the next day, and for every day of the next year. Ahead of its time a bucket's
- * messages are moved one ring down, and those of a minute to the queues they are for.
+ * A hierarchical timing wheel that assigns delayed messages to buckets. Each bucket covers a recurring time span: there
+ * is one for every minute of the next hour, every hour of the next day and every day of the next year. Shortly before a
+ * bucket's span begins, its messages move to the next finer ring or, from a minute bucket, to their target queues.
  */
 public final class Wheel {
-    /** How long before the first message of a minute is due its bucket is read. */
+    /** How long before its first message is due a minute bucket is read. */
     public static final Duration READ_AHEAD = Duration.ofSeconds(20);
 
-    // each has room for the span of a bucket of the next ring, for the time by which that is moved ahead, and to spare
+    // Each ring covers the span of one bucket of the next coarser ring, plus that bucket's lead time and a margin.
     private static final Ring MINUTES = new Ring("minute", Duration.ofMinutes(1), 90, 20, READ_AHEAD);
     private static final Ring HOURS = new Ring("hour", Duration.ofHours(1), 28, 1, Duration.ofMinutes(5));
-    /** A year and more than two weeks. */
+    /** Covers a year plus more than two weeks. */
     private static final Ring DAYS = new Ring("day", Duration.ofDays(1), 384, 15, Duration.ofHours(1));
 
     private static final List<Ring> RINGS = List.of(MINUTES, HOURS, DAYS);
@@ -26,11 +26,12 @@ public final class Wheel {
     private Wheel() {}
 
     /**
-     * Buckets that follow one another in time, the last one by the first.
+     * A circular sequence of buckets that cover consecutive time spans.
      *
      * @param width the span of each bucket
-     * @param past so many buckets before the present one hold nothing of a later round: the ring is not filled further ahead
-     * @param ahead how long before its span begins a bucket is dealt with
+     * @param past the number of buckets before the current one that hold no messages of a later round, because the
+     *     ring is not filled that far ahead
+     * @param ahead how long before its span begins a bucket is processed
      */
     public record Ring(String name, Duration width, int buckets, int past, Duration ahead) {
         Bucket at(long time) {
@@ -40,32 +41,35 @@ public final class Wheel {
 
     /** One bucket of a ring. */
     public record Bucket(Ring ring, int number) {
-        /** The bucket's name, by which {@link Wheel#bucket} finds it again. */
+        /** Returns the bucket's name, which {@link Wheel#bucket} parses. */
         public String name() {
             return ring.name + "." + number;
         }
 
-        /** Whether messages go from here to the queues they are for, and not to another bucket. */
+        /** Returns whether messages move from this bucket to their target queues rather than to another bucket. */
         public boolean isFine() {
             return ring.equals(MINUTES);
         }
 
-        /** When this bucket has to be looked at if its first message is due at this time, in milliseconds since the epoch. */
+        /**
+         * Returns when this bucket must be scanned if its first message is due at the given time, in milliseconds since
+         * the epoch.
+         */
         public long visitAt(long firstDue) {
             var from = isFine() ? firstDue : firstDue - Math.floorMod(firstDue, ring.width.toMillis());
             return from - ring.ahead.toMillis();
         }
     }
 
-    /** Where a new message waits that is due at this time, which has not come yet. */
+    /** Returns the bucket for a new message that is due at the given future time. */
     public static Bucket place(long due, long now) {
         var ring = due - now < HOURS.width.toMillis() ? MINUTES : due - now < DAYS.width.toMillis() ? HOURS : DAYS;
         return ring.at(due);
     }
 
     /**
-     * Where a message waits on that is due at this time, when its bucket's time has come; its own bucket again if it is due in
-     * a later round.
+     * Returns the next bucket for a message when its current bucket is processed. This is the same bucket if the
+     * message is due in a later round.
      */
     public static Bucket moveOn(long due, long now) {
         var ring = isWithin(due - now, HOURS) ? MINUTES : isWithin(due - now, DAYS) ? HOURS : DAYS;
@@ -76,14 +80,16 @@ public final class Wheel {
         return millis <= ring.width.plus(ring.ahead).toMillis();
     }
 
-    /** Fine buckets before coarse ones, each in the order in which their messages are due, what is late by then included. */
+    /**
+     * Orders fine buckets before coarse ones, and the buckets of each ring by due time, starting with the overdue ones.
+     */
     public static Comparator<Bucket> byTime(long now) {
         return Comparator.comparing((Bucket bucket) -> bucket.ring.width)
                 .thenComparingInt(bucket -> Math.floorMod(
                         bucket.number - bucket.ring.at(now).number + bucket.ring.past, bucket.ring.buckets));
     }
 
-    /** The bucket of this name, if there can be one. */
+    /** Returns the bucket with the given name, if the name is valid. */
     public static Optional<Bucket> bucket(String name) {
         var dot = name.indexOf('.');
         if (dot < 0) {

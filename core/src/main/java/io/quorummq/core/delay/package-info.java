@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** Where and until when delayed messages wait: the wheel of buckets, and what lies in each. Knows no broker and no clock. */
+/**
+ * The timing wheel that assigns delayed messages to buckets, and the index of each bucket's contents. It depends on
+ * neither a broker nor a clock.
+ */
 @NullMarked
 package io.quorummq.core.delay;
 

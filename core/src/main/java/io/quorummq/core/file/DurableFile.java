@@ -13,8 +13,8 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * A small text file that is replaced as a whole: after a power cut it holds what it held before or all of the new text. Only its
- * owner may read it.
+ * A small text file that is replaced atomically: after a power failure, it holds either the old text or all of the new
+ * text. Only its owner may read it.
  */
 public record DurableFile(Path path) {
     private static final long BYTES_MAX = 1 << 20;
@@ -23,7 +23,7 @@ public record DurableFile(Path path) {
         path = path.toAbsolutePath();
     }
 
-    /** Empty when there is no such file. */
+    /** Returns the file's text, or an empty result if the file does not exist. */
     public Optional<String> read() {
         try {
             if (Files.size(path) > BYTES_MAX) {
@@ -43,7 +43,7 @@ public record DurableFile(Path path) {
         return Files.exists(path);
     }
 
-    /** On the disk when it returns. */
+    /** Replaces the file's text. The change is durable when this method returns. */
     public void write(String text) {
         try {
             SyncedFiles.replace(path, text.getBytes(UTF_8));
@@ -53,7 +53,7 @@ public record DurableFile(Path path) {
         }
     }
 
-    /** Gone from the disk when it returns; does nothing when there is no such file. */
+    /** Deletes the file durably. Does nothing if the file does not exist. */
     public void delete() {
         try {
             if (Files.deleteIfExists(path)) {

@@ -9,11 +9,13 @@ import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 
-/** Says in words what a file system refused: of most refusals Java's own text is the path alone. */
+/** Describes file system errors in words. For most of them, Java's own message is only the path. */
 public final class FileFailure {
     private FileFailure() {}
 
-    /** The path and the reason; of other failures their own text. */
+    /**
+     * Returns the path and the reason for a file system error, or the exception's own message for any other failure.
+     */
     public static String text(IOException failure) {
         if (failure instanceof FileSystemException refused && refused.getReason() == null) {
             return refused.getFile() + ": " + reason(refused);

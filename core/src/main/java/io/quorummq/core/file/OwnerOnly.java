@@ -9,19 +9,25 @@ import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFilePermissions;
 
-/** Makes files and directories that nobody but their owner can open, from the first moment on: they hold secrets. */
+/**
+ * Creates files and directories that only their owner can access from the moment of creation, because they hold
+ * secrets.
+ */
 public final class OwnerOnly {
     private static final String FILE = "rw-------";
     private static final String DIRECTORY = "rwx------";
 
     private OwnerOnly() {}
 
-    /** What a new file at this path is to be opened with; nothing where the file system knows no such permissions. */
+    /**
+     * Returns the attributes for creating a file at this path, or none if the file system does not support POSIX
+     * permissions.
+     */
     public static FileAttribute<?>[] file(Path path) {
         return attributes(path, FILE);
     }
 
-    /** Makes an empty file; one that exists is left as it is. */
+    /** Creates an empty file. An existing file is left unchanged. */
     public static void makeFile(Path path) throws IOException {
         try {
             Files.createFile(path, file(path));
@@ -32,7 +38,10 @@ public final class OwnerOnly {
         }
     }
 
-    /** Makes a directory; one that exists is left as it is, and missing ones above it are made as the system is used to. */
+    /**
+     * Creates a directory. An existing directory is left unchanged, and missing parents are created with the default
+     * permissions.
+     */
     public static void makeDirectory(Path path) throws IOException {
         if (Files.isDirectory(path)) {
             return;

@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 
 /** Reads a Java properties file in order, and keeps the line number of every entry. */
 public final class PropertiesFile {
-    /** Invisible characters that editors and Chinese input methods leave at the ends of a value. */
+    /** Matches invisible characters that editors and Chinese input methods leave at the ends of a value. */
     private static final Pattern OTHER_BLANKS =
             Pattern.compile("^[\\p{IsWhite_Space}&&[^ \\t]]+|[\\p{IsWhite_Space}&&[^ \\t]]+$");
 
@@ -25,7 +25,8 @@ public final class PropertiesFile {
     private PropertiesFile() {}
 
     /**
-     * The entries of the file, including those with a repeated name; none if the file does not exist.
+     * Returns the entries of the file, including those with a repeated name, or an empty list if the file does not
+     * exist.
      *
      * @throws ConfigurationException if the file cannot be read or has a malformed escape
      */
@@ -53,7 +54,10 @@ public final class PropertiesFile {
         return entries;
     }
 
-    /** Falls back to ISO 8859-1, the traditional encoding of properties files, which Artemis assumes. */
+    /**
+     * Reads the file's text. Falls back to ISO 8859-1, the traditional encoding of properties files, which Artemis
+     * assumes.
+     */
     private static String text(Path file) throws IOException {
         try {
             return TextFile.read(file);
@@ -85,7 +89,7 @@ public final class PropertiesFile {
 
     /** One {@code name=value} pair and the line on which it begins. */
     public record Entry(Path file, int line, String name, String value) {
-        /** The file and line, as error messages name them. */
+        /** Returns the file and line for use in error messages. */
         public String place() {
             return file + " line " + line;
         }

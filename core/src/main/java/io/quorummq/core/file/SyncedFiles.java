@@ -10,11 +10,11 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Set;
 
-/** Small files, and names in a directory, that survive a power cut. */
+/** Writes small files and directory entries so that they survive a power failure. */
 public final class SyncedFiles {
     private SyncedFiles() {}
 
-    /** Makes a file that only its owner may read, with bytes that are on the disk; refuses one that exists. */
+    /** Creates a file that only its owner may read and syncs its content to disk. Fails if the file exists. */
     public static void create(Path file, byte[] bytes) throws IOException {
         try (var channel = FileChannel.open(
                 file, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), OwnerOnly.file(file))) {
@@ -26,7 +26,10 @@ public final class SyncedFiles {
         }
     }
 
-    /** The file holds all of the old bytes or all of the new ones, which are on the disk; its name is when the directory is synced. */
+    /**
+     * Replaces the file's content atomically. The new content is synced to disk, but the replacement is durable only
+     * after the directory is synced.
+     */
     public static void replace(Path file, byte[] bytes) throws IOException {
         var temporary = file.resolveSibling(file.getFileName() + ".durable");
         Files.deleteIfExists(temporary);
@@ -34,7 +37,7 @@ public final class SyncedFiles {
         Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     }
 
-    /** Makes the names in a directory durable. */
+    /** Makes the entries of a directory durable. */
     public static void syncDirectory(Path directory) throws IOException {
         try (var channel = FileChannel.open(directory, StandardOpenOption.READ)) {
             channel.force(true);

@@ -16,11 +16,11 @@ import java.nio.file.Path;
 import java.util.regex.Pattern;
 
 /**
- * Reads text that people write, as their editor or shell saved it: in UTF-8, or in what the text itself says by a byte-order mark, by
- * the zeros of UTF-16, or in the first line of an XML file.
+ * Reads hand-edited text in the encoding in which an editor or shell saved it. The encoding is UTF-8 unless a byte
+ * order mark, the zero bytes of UTF-16 or an XML declaration indicates another one.
  */
 public final class TextFile {
-    /** Its group is the encoding's name. */
+    /** Matches an XML declaration and captures the name of the encoding. */
     static final Pattern DECLARATION =
             Pattern.compile("^<\\?xml\\s[^>]*?encoding\\s*=\\s*[\"']([A-Za-z][A-Za-z0-9._-]*)[\"']");
 
@@ -28,12 +28,15 @@ public final class TextFile {
 
     private TextFile() {}
 
-    /** The text without its mark; fails with a {@link CharacterCodingException} that names the line when it is none. */
+    /**
+     * Returns the text without its byte order mark. Throws a {@link CharacterCodingException} that names the line if
+     * the content cannot be decoded.
+     */
     public static String read(Path file) throws IOException {
         return decode(Files.readAllBytes(file));
     }
 
-    /** As {@link #read}, of the bytes of a file or of standard input. */
+    /** Works like {@link #read}, but on bytes from a file or from standard input. */
     public static String decode(byte[] bytes) throws CharacterCodingException {
         var encoding = Encoding.of(bytes);
         var text = ByteBuffer.wrap(bytes, encoding.markBytes, bytes.length - encoding.markBytes);
@@ -86,7 +89,7 @@ public final class TextFile {
         private static Charset declared(byte[] bytes) {
             var start = new String(bytes, 0, Math.min(bytes.length, DECLARATION_BYTES_MAX), ISO_8859_1);
             var found = DECLARATION.matcher(start);
-            // what was saved anew in another encoding may still say the old one
+            // A file that was saved again in another encoding may still declare the old one.
             return found.find() && Charset.isSupported(found.group(1)) && isSpelledIn(Charset.forName(found.group(1)))
                     ? Charset.forName(found.group(1))
                     : UTF_8;
@@ -97,7 +100,7 @@ public final class TextFile {
         }
     }
 
-    /** Says where the text ends to be one. */
+    /** Reports the line at which the content can no longer be decoded. */
     private static final class NoTextException extends CharacterCodingException {
         private static final long serialVersionUID = 1;
 

@@ -6,19 +6,19 @@ import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reads an XML file that people write, as a text for a parser that takes characters, or to be written anew in UTF-8. */
+/** Reads a hand-edited XML file as a string that can be passed to a character-based parser or written back in UTF-8. */
 public final class XmlFile {
     private static final Pattern LATE_DECLARATION = Pattern.compile("^\\s+<\\?xml\\s[^>]*\\?>");
     private static final Pattern VISIBLE = Pattern.compile("\\S");
 
     private XmlFile() {}
 
-    /** As {@link TextFile#read}; blank lines before the declaration, which XML forbids, do no harm. */
+    /** Works like {@link TextFile#read}, but also tolerates blank lines before the declaration, which XML forbids. */
     public static String read(Path file) throws IOException {
         var text = TextFile.DECLARATION
                 .matcher(TextFile.read(file))
                 .replaceFirst(found -> Matcher.quoteReplacement(found.group().replace(found.group(1), "UTF-8")));
-        // blanked out, not cut off: parsers name lines
+        // The declaration is replaced with spaces rather than removed, so that the parser reports correct line numbers.
         return LATE_DECLARATION
                 .matcher(text)
                 .replaceFirst(late -> VISIBLE.matcher(late.group()).replaceAll(" "));

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** Files that people write for us, files that only their owner may read, and files that survive a power cut. */
+/**
+ * Utilities for reading hand-edited files, creating owner-only files and writing files that survive a power failure.
+ */
 @NullMarked
 package io.quorummq.core.file;
 

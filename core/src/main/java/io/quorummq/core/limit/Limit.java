@@ -27,7 +27,7 @@ public enum Limit {
         this.resource = resource;
     }
 
-    /** The name of the property in {@code broker.xml}. */
+    /** Returns the name of the property in {@code broker.xml}. */
     public String key() {
         return key;
     }

@@ -2,9 +2,10 @@
 package io.quorummq.core.limit;
 
 /**
- * How much of a limit is in use.
+ * The current usage of a limit.
  *
- * @param used for a limit on one connection or one transaction, the highest usage of any
+ * @param used the amount in use; for a per-connection or per-transaction limit, the highest usage of any connection
+ *     or transaction
  * @param rejections how often the limit was enforced since this node became the leader
  */
 public record LimitUsage(Limit limit, long used, long max, long rejections) {}

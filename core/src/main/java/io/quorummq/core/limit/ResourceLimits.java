@@ -7,19 +7,22 @@ import io.quorummq.core.memory.MemoryBudget.Share;
 import java.util.EnumMap;
 import java.util.Map;
 
-/** The value of every {@link Limit}: configured, or derived from the memory budget and the measured size of each resource. */
+/**
+ * The value of every {@link Limit}, either configured or derived from the memory budget and the measured size of each
+ * resource.
+ */
 public record ResourceLimits(Map<Limit, Long> values) {
-    /** The heap that an empty queue takes, with its address. */
+    /** The heap usage of an empty queue and its address. */
     public static final long QUEUE_BYTES = 26 << 10;
 
-    /** An AMQP connection, which is the largest kind. */
+    /** The heap usage of an AMQP connection, which is the largest kind. */
     private static final long CONNECTION_BYTES = 53 << 10;
 
     private static final long SESSION_BYTES = 4 << 10;
     private static final long LINK_BYTES = 2300;
     private static final long TRANSACTION_BYTES = 4 << 10;
 
-    /** By default, one connection may use this fraction of a limit of the broker. */
+    /** The divisor that derives the default per-connection limit from a broker-wide limit. */
     private static final int CONNECTION_DIVISOR = 3;
 
     private static final int UNAUTHENTICATED_DIVISOR = 8;
@@ -28,7 +31,9 @@ public record ResourceLimits(Map<Limit, Long> values) {
         values = Map.copyOf(values);
     }
 
-    /** Reads the limits; the default of a limit for one connection or transaction follows the limit for the broker. */
+    /**
+     * Reads the limits. The default of a per-connection or per-transaction limit is derived from the broker-wide limit.
+     */
     public static ResourceLimits of(PluginProperties properties, MemoryBudget budget) {
         var read = new Reader(properties, new EnumMap<>(Limit.class));
         var clientBytes = budget.bytes(Share.CONNECTIONS);
@@ -46,7 +51,7 @@ public record ResourceLimits(Map<Limit, Long> values) {
         return new ResourceLimits(read.values);
     }
 
-    /** The value of a limit. */
+    /** Returns the value of a limit. */
     public long max(Limit limit) {
         return values.getOrDefault(limit, Long.MAX_VALUE);
     }

@@ -9,10 +9,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A message as an operator reads it; all texts are bounded.
+ * A message as it is shown to an operator. All texts are limited in length.
  *
- * @param sentId what its sender knows it by
- * @param size in bytes, as it is stored
+ * @param sentId the ID by which its producer knows it
+ * @param size the stored size in bytes
  */
 public record BrowsedMessage(
         MessageId id,
@@ -25,6 +25,6 @@ public record BrowsedMessage(
         Body body,
         Optional<DeadLetter> deadLetter,
         List<DeadLetterEvent> history) {
-    /** As CMQ callers get it, or its beginning. */
+    /** The message body as CMQ callers receive it, possibly truncated. */
     public record Body(String text, boolean isBase64, boolean isCut) {}
 }

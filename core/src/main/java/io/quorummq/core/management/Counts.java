@@ -2,9 +2,10 @@
 package io.quorummq.core.management;
 
 /**
- * The figures of a queue, or of several together; approximate while messages move. The last four count since this node leads.
+ * The statistics of one queue or the totals of several. They are approximate while messages change state. The last four
+ * counters start when this node becomes the leader.
  *
- * @param paged how many of all messages lie on pages
+ * @param paged how many of all messages are paged
  * @param oldest when the first visible message was produced, in milliseconds; 0 if there is none
  */
 public record Counts(
@@ -24,7 +25,7 @@ public record Counts(
         return visible + leased + delayed;
     }
 
-    /** How long the first visible message has waited, in milliseconds. */
+    /** Returns how long the first visible message has waited, in milliseconds. */
     public long age(long now) {
         return oldest == 0 ? 0 : Math.max(0, now - oldest);
     }

@@ -3,36 +3,42 @@ package io.quorummq.core.management;
 
 import java.util.List;
 
-/** What there is in the broker now, as far as one caller may see it. Each answer takes time by its length, and reads no disk. */
+/**
+ * A read-only view of the broker's current queues, topics and clients, restricted to what one caller may see. Each
+ * method takes time proportional to the size of its result and does not read from disk.
+ */
 public interface Inventory {
-    /** The cluster's time, in milliseconds. */
+    /** Returns the cluster time in milliseconds. */
     long now();
 
-    /** Ordered by name, without the broker's own. */
+    /** Returns the queues ordered by name, excluding the broker's internal queues. */
     List<QueueFigures> queues();
 
-    /** Ordered by name. */
+    /** Returns the topics ordered by name. */
     List<TopicFigures> topics();
 
-    /** Of all protocols but CMQ's, the oldest first. */
+    /** Returns the connections of all protocols except CMQ's, oldest first. */
     List<ConnectionFigures> connections();
 
-    /** Refuses with 4440/10100 if there is no queue of exactly this name. */
+    /** Returns the consumers of a queue. Fails with 4440/10100 if no queue has exactly this name. */
     List<ConsumerFigures> consumers(String queue);
 
-    /** A queue; its {@code id} is empty unless CMQ's actions know it. */
+    /** The definition and statistics of a queue. Its {@code id} is empty unless the queue is visible to CMQ actions. */
     record QueueFigures(QueueDefinition definition, String id, boolean isGoverned, boolean isDurable, Counts counts) {
         public String name() {
             return definition.name();
         }
     }
 
-    /** A topic with the counts of all its subscriptions; its {@code id} is empty unless CMQ's actions know it. */
+    /**
+     * A topic with the combined counts of all its subscriptions. Its {@code id} is empty unless the topic is visible to
+     * CMQ actions.
+     */
     record TopicFigures(String name, String id, int subscriptions, long published, Counts counts) {}
 
-    /** Who is at the other end, and since when in milliseconds. */
+    /** The identity of a connected client and the time at which it connected, in milliseconds. */
     record Peer(String user, String protocol, String remoteAddress, String clientId, long since) {
-        /** All by which people look for one. */
+        /** Returns the text that a search for this client is matched against. */
         public String words() {
             return String.join(" ", user, protocol, remoteAddress, clientId);
         }
@@ -41,6 +47,6 @@ public interface Inventory {
     /** A connection. */
     record ConnectionFigures(String id, Peer peer, int sessions, int consumers) {}
 
-    /** A consumer, which holds so many messages that it has not acknowledged. */
+    /** A consumer and the number of unacknowledged messages that it holds. */
     record ConsumerFigures(Peer peer, String selector, long held) {}
 }

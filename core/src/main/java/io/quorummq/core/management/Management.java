@@ -7,49 +7,55 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * What one caller may do with queues of every name, which is exact. Refuses with 4440/10100 where there is no such queue, and with 4000/10461
- * what the caller has no permission for. No method blocks, and a stage that completes normally means that the effect is durable.
+ * The management operations that one caller may perform on queues, including those that CMQ actions cannot see. Names
+ * must match exactly. Operations fail with 4440/10100 if the queue does not exist, and with 4000/10461 if the caller
+ * lacks the permission. No method blocks, and a stage that completes normally means that the effect is durable.
  */
 public interface Management {
-    /** Changes nothing, and searches for less than a second. */
+    /** Returns messages of a queue without changing it. The search takes less than a second. */
     CompletionStage<Browsed> browse(String queue, Browsing what);
 
-    /** Answers at once with what was counted last, and has it counted again if it has changed. */
+    /** Returns the most recent dead-letter counts immediately, and starts a recount if they are out of date. */
     CompletionStage<DeadLetterGroups> deadLetters();
 
-    /** Begins a move, which goes on by itself for as long as this node leads. */
+    /** Starts a move, which runs in the background for as long as this node is the leader. */
     Move move(Move.Request request);
 
-    /** Those that run and the last that ended, newest first. */
+    /** Returns the running moves and the most recently finished ones, newest first. */
     List<Move> moves();
 
-    /** Completes when the move has ended. */
+    /** Cancels a move. The stage completes when the move has ended. */
     CompletionStage<Move> cancel(String moveId);
 
-    /** Deletes every message in any state; completes with how many there were. */
+    /** Deletes every message in any state and completes with the number of deleted messages. */
     CompletionStage<Long> purge(String queue);
 
-    /** Stores a text in this queue alone. */
+    /** Stores a text message in this queue only. */
     CompletionStage<MessageId> put(String queue, String body);
 
-    /** Completes with false if it was there; refuses with 4460/10210 if something else has its name. */
+    /**
+     * Creates a queue, or completes with false if it already exists. Fails with 4460/10210 if something else has its
+     * name.
+     */
     CompletionStage<Boolean> declare(QueueDefinition queue);
 
-    /** Completes with false if it was there. */
+    /** Creates a topic, or completes with false if it already exists. */
     CompletionStage<Boolean> declareTopic(String name);
 
-    /** For a queue that CMQ's rules do not know. */
+    /** Deletes a queue that is not visible to CMQ actions. */
     CompletionStage<Void> remove(String queue);
 
-    /** Which of the visible or of the delayed messages, and how many characters of each body. */
+    /** Specifies which visible or delayed messages to browse, and how many characters of each body to return. */
     record Browsing(Selection selection, boolean isOfDelayed, int offset, int limit, int bodyLength) {}
 
-    /** What was found, and whether there are or may be more. */
+    /** The messages that were found, and whether there may be more. */
     record Browsed(List<BrowsedMessage> messages, boolean hasMore) {}
 
-    /** The dead letters of one cause in one queue, with the times of the first and the last in milliseconds. */
+    /**
+     * The dead letters in one queue that have the same cause, with the times of the first and the last in milliseconds.
+     */
     record DeadLetterGroup(String queue, DeadLetter cause, long count, long first, long last) {}
 
-    /** The largest first. */
+    /** The groups of dead letters, largest first. */
     record DeadLetterGroups(List<DeadLetterGroup> groups, boolean isCounting) {}
 }

@@ -2,25 +2,28 @@
 package io.quorummq.core.management;
 
 /**
- * How far the moving of messages out of a queue has come.
+ * The progress of an operation that moves messages out of a queue.
  *
- * @param skipped how many were selected, and stay
- * @param problem why it failed, or why the last message was skipped; else empty
+ * @param skipped how many messages were selected but remain in the queue
+ * @param problem why the move failed or why the last message was skipped; otherwise empty
  */
 public record Move(
         String id, Request request, String user, long started, State state, long moved, long skipped, String problem) {
-    /** What is asked for; {@code target} is empty but for {@link Kind#MOVE}. */
+    /** The parameters of a move. The {@code target} is empty except for {@link Kind#MOVE}. */
     public record Request(
             Kind kind, String queue, Selection selection, String target, long messagesMax, int perSecond) {}
 
-    /** Where messages go: to one queue, each back to the one whose dead letter it is, or nowhere. */
+    /**
+     * The kind of move: to one target queue, back to each dead letter's source queue (redrive), or discarding the
+     * messages.
+     */
     public enum Kind {
         MOVE,
         REDRIVE,
         DISCARD
     }
 
-    /** Only the first is followed by another. */
+    /** The state of a move. All states except the first are final. */
     public enum State {
         RUNNING,
         DONE,

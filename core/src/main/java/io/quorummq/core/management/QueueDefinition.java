@@ -4,10 +4,11 @@ package io.quorummq.core.management;
 import java.util.function.UnaryOperator;
 
 /**
- * What a queue of any name is, as JMS and broker.xml make them; texts are empty for none.
+ * The definition of a queue with any name, as JMS and broker.xml can create it. An empty string means that a setting is
+ * absent.
  *
- * @param address where its messages are sent to: its own name, or the topic of a subscription
- * @param maxConsumers -1 for any number
+ * @param address the address to which its messages are sent: its own name, or the topic of a subscription
+ * @param maxConsumers the maximum number of consumers, or -1 for no limit
  */
 public record QueueDefinition(
         String name,
@@ -18,7 +19,7 @@ public record QueueDefinition(
         boolean isNonDestructive,
         boolean isExclusive,
         int maxConsumers) {
-    /** Whom it serves. */
+    /** The purpose of a queue. */
     public enum Kind {
         QUEUE,
         SUBSCRIPTION,

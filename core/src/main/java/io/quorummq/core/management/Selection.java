@@ -6,12 +6,12 @@ import io.quorummq.core.tenant.TenantName;
 import java.util.Set;
 
 /**
- * The messages that meet all of this; what is empty asks nothing.
+ * Selects the messages that meet all the given criteria. An empty criterion matches every message.
  *
- * @param sourceQueue whose dead letters they are
- * @param reason why they are dead letters
- * @param selector as in JMS
- * @param tenant by whose names the source is given
+ * @param sourceQueue the queue from which the messages were dead-lettered
+ * @param reason the reason why they were dead-lettered
+ * @param selector a JMS selector
+ * @param tenant the tenant in whose namespace the source queue is named
  */
 public record Selection(Set<Long> ids, String sourceQueue, String reason, String selector, TenantName tenant) {
     public static final Selection ALL = new Selection(Set.of(), "", "", "");
@@ -28,7 +28,7 @@ public record Selection(Set<Long> ids, String sourceQueue, String reason, String
         return new Selection(ids, sourceQueue, reason, selector, asking);
     }
 
-    /** Whether it asks for dead letters alone. */
+    /** Returns whether the selection is restricted to dead letters. */
     public boolean namesCause() {
         return !sourceQueue.isEmpty() || !reason.isEmpty();
     }

@@ -8,7 +8,7 @@ import io.quorummq.core.management.Inventory.TopicFigures;
 import io.quorummq.core.tenant.TenantName;
 import java.util.List;
 
-/** What a tenant has, by its own names instead of addresses. */
+/** A tenant's view of the inventory, which uses the tenant's own names instead of addresses. */
 public record TenantInventory(Inventory byAddress, TenantName tenant) implements Inventory {
     @Override
     public long now() {

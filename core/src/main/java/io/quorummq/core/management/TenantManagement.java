@@ -12,9 +12,9 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 
-/** Works on what a tenant has, by its own names instead of addresses. */
+/** A tenant's view of the management operations, which uses the tenant's own names instead of addresses. */
 public record TenantManagement(Management byAddress, TenantName tenant) implements Management {
-    /** The dead letters of pushes come from such queues. */
+    /** The prefix of the broker's internal queues, which are the source of dead letters from push subscriptions. */
     private static final String OF_THE_BROKER = "quorummq.";
 
     @Override

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** What operators see of queues of every name, and what they do to them. */
+/** The interfaces with which operators inspect and manage all queues, including those that CMQ actions cannot see. */
 @NullMarked
 package io.quorummq.core.management;
 

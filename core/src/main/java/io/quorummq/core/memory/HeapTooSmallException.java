@@ -1,14 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.memory;
 
-/** The stored queues cannot be loaded with the heap that this node has. Nothing was changed. */
+/** Thrown when the node's heap is too small to load the stored queues. No data has been changed. */
 public final class HeapTooSmallException extends RuntimeException {
     private static final int MEGABYTES_STEP = 64;
 
     /**
-     * @param queues how many queues are stored
-     * @param journalBytes the heap that the messages and other records of the journal take while they are loaded
-     * @param neededBytes a heap with which the queues can be loaded and served
+     * Creates an exception that recommends a heap size.
+     *
+     * @param queues the number of stored queues
+     * @param journalBytes the heap that the messages and other records of the journal need while they are loaded
+     * @param neededBytes a heap size with which the queues can be loaded and served
      */
     public HeapTooSmallException(MemoryBudget budget, long queues, long journalBytes, long neededBytes) {
         super(text(budget, queues, journalBytes, ((neededBytes >> 20) / MEGABYTES_STEP + 1) * MEGABYTES_STEP));

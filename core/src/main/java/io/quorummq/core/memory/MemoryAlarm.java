@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
  * and then rejected. A node has one alarm. One thread reports measurements to it, and any thread may read its state.
  */
 public final class MemoryAlarm {
-    /** The beginning of every {@link #reason()}. */
+    /** The prefix of every {@link #reason()}. */
     public static final String REASON_PREFIX = "the memory alarm is raised: ";
 
     private static final Logger LOG = LoggerFactory.getLogger(MemoryAlarm.class);
@@ -23,7 +23,7 @@ public final class MemoryAlarm {
     private volatile long liveBytes;
     private long raisedAtNanos;
 
-    /** What the alarm does to producers. */
+    /** The effect of the alarm on producers. */
     public enum State {
         CLEAR,
         THROTTLING,
@@ -36,7 +36,7 @@ public final class MemoryAlarm {
         this.nanoTicker = nanoTicker;
     }
 
-    /** An alarm that is never raised. */
+    /** Returns an alarm that is never raised. */
     public static MemoryAlarm disabled(MemoryBudget budget) {
         return new MemoryAlarm(MemoryAlarmSettings.DISABLED, budget, () -> 0);
     }
@@ -49,7 +49,7 @@ public final class MemoryAlarm {
         return state != State.CLEAR;
     }
 
-    /** The most recent estimate or measurement of the live heap. */
+    /** Returns the most recent estimate or measurement of the live heap. */
     public long liveBytes() {
         return liveBytes;
     }
@@ -58,17 +58,17 @@ public final class MemoryAlarm {
         return heapBytes;
     }
 
-    /** The live heap at which the alarm is raised; 0 if it is disabled. */
+    /** Returns the live heap size at which the alarm is raised, or 0 if it is disabled. */
     public long raiseBytes() {
         return heapBytes / 100 * settings.raisePercent();
     }
 
-    /** The live heap below which the alarm is cleared. */
+    /** Returns the live heap size below which the alarm is cleared. */
     public long clearBytes() {
         return heapBytes / 100 * settings.clearPercent();
     }
 
-    /** Whether the latest estimate is so high that only a measurement can tell what the state should be. */
+    /** Returns whether the latest estimate is so high that a measurement is needed to determine the state. */
     public boolean needsMeasurement() {
         return isRaised() || (settings.isEnabled() && liveBytes >= raiseBytes());
     }
@@ -82,7 +82,7 @@ public final class MemoryAlarm {
         }
     }
 
-    /** Reports the heap usage right after the garbage was collected. */
+    /** Reports the heap usage right after a garbage collection. */
     public void measured(long bytes) {
         estimated(bytes);
         if (!needsMeasurement()) {
@@ -105,12 +105,12 @@ public final class MemoryAlarm {
         }
     }
 
-    /** Why a request is rejected, for the error that its client receives. */
+    /** Returns the reason for rejecting a request, for use in the error that the client receives. */
     public String reason() {
         return REASON_PREFIX + details();
     }
 
-    /** The state for operators; empty unless the alarm is raised. */
+    /** Returns a warning for operators, or an empty result unless the alarm is raised. */
     public Optional<String> warning() {
         return switch (state) {
             case CLEAR -> Optional.empty();

@@ -8,7 +8,7 @@ package io.quorummq.core.memory;
  * @param heapBytes the amount of heap that this budget divides
  */
 public record MemoryBudget(long heapBytes) {
-    /** A use of memory that grows with load, and the percentage of the budget that it may take. */
+    /** A category of memory usage that grows with load, and the percentage of the budget that it may take. */
     public enum Share {
         /** Messages that are stored in the journal and therefore stay in memory. Beyond this, addresses page. */
         UNPAGED_MESSAGES(10),
@@ -30,13 +30,13 @@ public record MemoryBudget(long heapBytes) {
         QUEUES(18),
         /** Client connections with their sessions, producers and consumers. */
         CONNECTIONS(14),
-        /** Message groups, idle MQTT sessions, and what is cached for the address names that clients use. */
+        /** Message groups, idle MQTT sessions, and cached data for the address names that clients use. */
         CLIENT_STATE(3),
         /** Bodies of CMQ requests that are being read or processed. */
         REQUEST_BODIES(4),
         /** Responses to CMQ requests that their clients have not yet read. */
         RESPONSES(4),
-        /** The ids by which duplicate messages are detected. */
+        /** The IDs used for duplicate detection. */
         DUPLICATE_IDS(4);
 
         private final int percent;
@@ -52,17 +52,17 @@ public record MemoryBudget(long heapBytes) {
         }
     }
 
-    /** The budget for the whole heap of this process. */
+    /** Returns the budget for the whole heap of this process. */
     public static MemoryBudget ofThisProcess() {
         return new MemoryBudget(Runtime.getRuntime().maxMemory());
     }
 
-    /** The size of a share in bytes. */
+    /** Returns the size of a share in bytes. */
     public long bytes(Share share) {
         return heapBytes / 100 * share.percent;
     }
 
-    /** How many items of the given size fit into a share; at least one. */
+    /** Returns how many items of the given size fit into a share, and at least one. */
     public long count(Share share, long bytesEach) {
         return Math.max(1, bytes(share) / bytesEach);
     }

@@ -4,13 +4,13 @@ package io.quorummq.core.message;
 import io.quorummq.core.tenant.TenantName;
 
 /**
- * Where a message was before it came to its dead-letter queue.
+ * The origin of a message in a dead-letter queue.
  *
- * @param sourceQueue the queue that gave it up
- * @param reason why it did, in a few words; empty where nobody noted it
+ * @param sourceQueue the queue from which the message was dead-lettered
+ * @param reason a short description of the cause; empty if none was recorded
  */
 public record DeadLetter(String sourceQueue, String reason) {
-    /** As this tenant calls the queue. */
+    /** Returns a copy that names the source queue as the given tenant does. */
     public DeadLetter shownTo(TenantName tenant) {
         return new DeadLetter(tenant.nameOf(sourceQueue), reason);
     }

@@ -2,9 +2,9 @@
 package io.quorummq.core.message;
 
 /**
- * One time that a message became a dead letter.
+ * One occasion on which a message was dead-lettered.
  *
- * @param time in milliseconds
- * @param attempts how often it had been received there; 0 also where nobody noted it
+ * @param time the time in milliseconds
+ * @param attempts how often the message had been received from the source queue; 0 also if this was not recorded
  */
 public record DeadLetterEvent(long time, DeadLetter cause, int attempts) {}

@@ -1,19 +1,19 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.message;
 
-/** What a sender calls one send, so that the queue stores it once however often it is repeated. */
+/** The ID that a producer assigns to a send, so that the queue stores it only once however often it is repeated. */
 public record DeduplicationId(String value) {
-    /** The most characters of an id. */
+    /** The maximum number of characters in an ID. */
     public static final int LENGTH_MAX = 127;
 
-    /** Refuses what is not valid. */
+    /** Rejects an invalid ID. */
     public DeduplicationId {
         if (!isValid(value)) {
             throw new IllegalArgumentException("invalid deduplication id: " + value);
         }
     }
 
-    /** Whether a text is 1 to 127 visible characters of ASCII. */
+    /** Returns whether the text consists of 1 to 127 visible ASCII characters. */
     public static boolean isValid(String text) {
         return !text.isEmpty() && text.length() <= LENGTH_MAX && text.chars().allMatch(c -> c > ' ' && c < 0x7F);
     }

@@ -5,13 +5,14 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * A message as one receive hands it out.
+ * A message as it is returned by one receive.
  *
- * @param isBase64 whether the body is Base64 of bytes that are no UTF-8 text, as a JMS or AMQP sender may store them
- * @param firstReceived when the message was received for the first time; never changes
- * @param visibleAgain when the lease of this receive ends and the handle with it
- * @param receiveCount how often the message was handed out, this time included; from 1
- * @param deadLetter where it comes from, if another queue gave it up
+ * @param isBase64 whether the body is the Base64 encoding of bytes that are not UTF-8 text, which a JMS or AMQP
+ *     producer may send
+ * @param firstReceived when the message was first received; never changes
+ * @param visibleAgain when the lease of this receive ends, which also invalidates the handle
+ * @param receiveCount how often the message has been received, including this time; starts at 1
+ * @param deadLetter the message's origin, if it was dead-lettered from another queue
  */
 public record Delivery(
         MessageId id,
@@ -23,7 +24,7 @@ public record Delivery(
         Instant visibleAgain,
         int receiveCount,
         Optional<DeadLetter> deadLetter) {
-    /** A message that no other queue gave up. */
+    /** Creates the delivery of a message that is not a dead letter. */
     public Delivery(
             MessageId id,
             ReceiptHandle handle,

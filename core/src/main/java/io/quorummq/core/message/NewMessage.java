@@ -4,16 +4,19 @@ package io.quorummq.core.message;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 
-/** What a CMQ caller sends: a text and how long it stays invisible (zero: not at all). */
+/**
+ * A message that a CMQ caller sends, consisting of a text body and a delay during which it stays invisible (zero for
+ * none).
+ */
 public record NewMessage(String body, Duration delay) {
-    /** Refuses a negative delay. */
+    /** Rejects a negative delay. */
     public NewMessage {
         if (delay.isNegative()) {
             throw new IllegalArgumentException("negative delay " + delay);
         }
     }
 
-    /** The size of the body as CMQ counts it, in bytes of UTF-8. */
+    /** Returns the size of the body as CMQ counts it, in UTF-8 bytes. */
     public int size() {
         return body.getBytes(StandardCharsets.UTF_8).length;
     }

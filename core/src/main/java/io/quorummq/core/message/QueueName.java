@@ -6,41 +6,41 @@ import io.quorummq.core.tenant.TenantName;
 import java.util.Optional;
 
 /**
- * The name of a CMQ queue: a letter, then letters, digits, hyphens or underscores, 64 characters at most. CMQ compares
- * names without regard to case; JMS and AMQP do not, so the spelling is kept.
+ * The name of a CMQ queue: a letter followed by letters, digits, hyphens or underscores, with at most 64 characters.
+ * CMQ compares names case-insensitively, but JMS and AMQP do not, so the original case is preserved.
  */
 public record QueueName(TenantName tenant, String value) {
     private static final int LENGTH_MAX = 64;
 
-    /** Refuses with 4000/10020 what CMQ's grammar does not allow. */
+    /** Rejects a name that CMQ's grammar does not allow with 4000/10020. */
     public QueueName {
         if (!isValid(value)) {
             throw CmqError.QUEUE_NAME_FORMAT.because("queueName", value);
         }
     }
 
-    /** Of the default tenant. */
+    /** Creates a name in the default tenant. */
     public QueueName(String value) {
         this(TenantName.DEFAULT, value);
     }
 
-    /** The name that this address spells, if CMQ's grammar allows it; its tenant need not exist. */
+    /** Parses an address as a queue name, if CMQ's grammar allows it. The tenant does not have to exist. */
     public static Optional<QueueName> at(String address) {
         var tenant = TenantName.namedBy(address);
         return Optional.of(tenant.nameOf(address)).filter(QueueName::isValid).map(name -> new QueueName(tenant, name));
     }
 
-    /** What this tenant means by the same name. */
+    /** Returns the same name in the given tenant. */
     public QueueName in(TenantName other) {
         return other.equals(tenant) ? this : new QueueName(other, value);
     }
 
-    /** What JMS and AMQP call it. */
+    /** Returns the address by which JMS and AMQP clients refer to the queue. */
     public String address() {
         return tenant.addressOf(value);
     }
 
-    /** Whether CMQ's grammar allows this name, so that CMQ callers may see the queue. */
+    /** Returns whether CMQ's grammar allows this name, which is required for CMQ callers to see the queue. */
     public static boolean isValid(String value) {
         if (value.isEmpty() || value.length() > LENGTH_MAX || !isLetter(value.charAt(0))) {
             return false;
@@ -54,7 +54,7 @@ public record QueueName(TenantName tenant, String value) {
         return true;
     }
 
-    /** Whether CMQ takes both for the same queue. */
+    /** Returns whether CMQ treats both names as the same queue. */
     public boolean matches(QueueName other) {
         return tenant.equals(other.tenant) && value.equalsIgnoreCase(other.value);
     }

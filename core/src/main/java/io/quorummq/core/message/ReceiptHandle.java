@@ -4,18 +4,18 @@ package io.quorummq.core.message;
 import java.util.Optional;
 
 /**
- * The right to delete a received message: a random number of 63 bits, new at every receive; only the newest one of a
- * message is valid, and only until the message becomes visible again.
+ * The token that allows a received message to be deleted. It is a random 63-bit number that changes with every receive.
+ * Only a message's newest handle is valid, and only until the message becomes visible again.
  */
 public record ReceiptHandle(long value) {
-    /** Refuses a negative number: a handle has 63 bits. */
+    /** Rejects a negative number, because a handle has 63 bits. */
     public ReceiptHandle {
         if (value < 0) {
             throw new IllegalArgumentException("a receipt handle must not be negative: " + value);
         }
     }
 
-    /** The handle that this text spells, or nothing when no handle of ours can look like it. */
+    /** Parses a handle, or returns an empty result if the text cannot be a QuorumMQ handle. */
     public static Optional<ReceiptHandle> parse(String text) {
         if (text.isEmpty() || text.length() > 19 || !text.chars().allMatch(c -> c >= '0' && c <= '9')) {
             return Optional.empty();

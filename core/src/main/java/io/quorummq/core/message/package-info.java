@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** Values of a message's life: names, ids, handles, what is sent and what is delivered. */
+/** Value types for messages: names, IDs, receipt handles, and sent and delivered messages. */
 @NullMarked
 package io.quorummq.core.message;
 

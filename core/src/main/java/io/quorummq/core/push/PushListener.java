@@ -1,15 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.push;
 
-/** Posts what waits for HTTP endpoints, and hears of what never gets there. */
+/** Posts pending messages to HTTP endpoints, and is notified of messages that cannot be delivered. */
 public interface PushListener {
-    /** There is a subscription whose messages are to be posted from now on, until its queue ends. */
+    /** Called when a push subscription becomes available. Its messages are to be posted until its queue is closed. */
     void opened(PushQueue queue);
 
     /**
-     * A message has left its subscription untaken.
+     * Called when a message has left its subscription without being delivered.
      *
-     * @param isKept whether a dead-letter queue has it now; else it is lost
+     * @param isKept true if the message was moved to a dead-letter queue, false if it was discarded
      */
     void gaveUp(boolean isKept);
 }

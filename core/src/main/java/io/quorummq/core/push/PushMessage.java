@@ -9,12 +9,12 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * A message that is to be posted now.
+ * A message that is ready to be posted.
  *
- * @param handle owns the message until {@code leasedUntil}
- * @param bytes what reading the body would bring into memory; about
- * @param body reads it, as long as the message is leased
- * @param attempt how often it was handed out to be posted, this time included; from 1
+ * @param handle the receipt handle, which owns the message until {@code leasedUntil}
+ * @param bytes the approximate memory needed to read the body
+ * @param body reads the body; valid only while the message is leased
+ * @param attempt how often the message has been taken for posting, including this time; starts at 1
  */
 public record PushMessage(
         MessageId id,
@@ -26,15 +26,16 @@ public record PushMessage(
         Instant published,
         Instant leasedUntil,
         int attempt) {
-    /** Copies the list. */
+    /** Makes a defensive copy of the list. */
     public PushMessage {
         tags = List.copyOf(tags);
     }
 
     /**
-     * What was published.
+     * The published message body.
      *
-     * @param isBase64 whether the text is Base64 of bytes that are no UTF-8, as a JMS or AMQP sender may publish them
+     * @param isBase64 whether the text is the Base64 encoding of bytes that are not UTF-8, which a JMS or AMQP
+     *     producer may publish
      */
     public record Body(String text, boolean isBase64) {}
 }

@@ -7,40 +7,48 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * What waits to be posted to the endpoint of one subscription. The lease of a message is the memory of its attempts: the next leader
- * goes on counting. A stage that completes normally means that the effect is durable; no method blocks.
+ * The messages that wait to be posted to the endpoint of one subscription. A message's lease stores its attempt count,
+ * so the next leader continues counting. No method blocks, and a stage that completes normally means that the effect is
+ * durable.
  */
 public interface PushQueue {
-    /** The subscription as it is now. */
+    /** Returns the current state of the subscription. */
     Subscription subscription();
 
-    /** The id of the credential that made its topic; empty for a topic of JMS or AMQP. */
+    /**
+     * Returns the ID of the credential that created the topic, or an empty string for a topic created over JMS or AMQP.
+     */
     String topicOwner();
 
-    /** Whether the subscription has ended or this node is no longer the leader. */
+    /** Returns whether the subscription has been deleted or this node is no longer the leader. */
     boolean isClosed();
 
     /**
-     * Waits until there are messages, and takes up to {@code most} of them under a lease of this long. None means that no more will
-     * come: the subscription has ended, or this node leads no longer.
+     * Waits for messages and leases up to {@code most} of them for the given time. An empty result means that no more
+     * will come, because the subscription has been deleted or this node is no longer the leader.
      */
     CompletionStage<List<PushMessage>> take(int most, Duration lease);
 
-    /** The endpoint has taken the message. */
+    /** Deletes a message that the endpoint has accepted. */
     CompletionStage<Void> delete(PushMessage message);
 
-    /** The endpoint has not taken the message, which comes again after this delay. */
+    /** Schedules a message that the endpoint did not accept for redelivery after the given delay. */
     CompletionStage<Void> postpone(PushMessage message, Duration delay);
 
-    /** The message was not posted at all: it comes again at once, and this attempt does not count. */
+    /**
+     * Releases a message that was not posted at all. It is redelivered immediately, and this attempt does not count.
+     */
     CompletionStage<Void> giveBack(PushMessage message);
 
-    /** The endpoint has asked for a pause. The message returns to its place in the queue, and this attempt does not count. */
+    /**
+     * Releases a message after the endpoint has asked for a pause. The message returns to its position in the queue,
+     * and this attempt does not count.
+     */
     CompletionStage<Void> releaseThrottled(PushMessage message);
 
     /**
-     * The endpoint did not take the message in the end. It goes to the dead-letter queue of the subscription, else to the dead-letter
-     * address of {@code broker.xml}; without either it is deleted.
+     * Dead-letters a message after its last attempt has failed. The message goes to the subscription's dead-letter
+     * queue, or else to the dead-letter address in {@code broker.xml}. If there is neither, it is deleted.
      */
     CompletionStage<Void> giveUp(PushMessage message);
 }

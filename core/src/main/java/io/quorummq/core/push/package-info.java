@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** The messages that wait to be posted to HTTP endpoints, as whoever posts them needs them of the broker. */
+/** The broker's interface for the component that posts messages to HTTP endpoints. */
 @NullMarked
 package io.quorummq.core.push;
 

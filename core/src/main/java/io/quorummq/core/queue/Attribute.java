@@ -3,7 +3,9 @@ package io.quorummq.core.queue;
 
 import java.time.Duration;
 
-/** The attributes of a queue that are numbers: CMQ's name, CMQ's range, and their place in {@link QueueAttributes}. */
+/**
+ * The numeric attributes of a queue, each with its CMQ name, its CMQ range and its mapping to {@link QueueAttributes}.
+ */
 public enum Attribute {
     MAX_MESSAGES("maxMsgHeapNum", 1_000_000, 1_000_000_000) {
         @Override
@@ -38,7 +40,10 @@ public enum Attribute {
             return queue.withVisibilityTimeout(Duration.ofSeconds(value));
         }
     },
-    /** Its upper end is the smaller of CMQ's and the configured {@code Limits.messageBytes}. */
+    /**
+     * The maximum message size. Its upper limit is the lower of CMQ's limit and the configured
+     * {@code Limits.messageBytes}.
+     */
     MAX_MESSAGE_BYTES("maxMsgSize", 1024, 1_048_576) {
         @Override
         public long of(QueueAttributes queue) {
@@ -61,7 +66,7 @@ public enum Attribute {
             return queue.withRetention(Duration.ofSeconds(value));
         }
     },
-    /** Bounded above by the queue's retention, with a refusal of its own. */
+    /** The rewind time. It must not exceed the queue's retention, which is reported with a separate error. */
     REWIND("rewindSeconds", 0, Integer.MAX_VALUE) {
         @Override
         public long of(QueueAttributes queue) {
@@ -73,7 +78,7 @@ public enum Attribute {
             return queue.withRewind(Duration.ofSeconds(value));
         }
     },
-    /** 1 is on. */
+    /** Enables message tracing if the value is 1. */
     TRACE("trace", 0, 1) {
         @Override
         public long of(QueueAttributes queue) {
@@ -87,7 +92,7 @@ public enum Attribute {
     },
     MAX_REQUESTS("maxQps", 1, 1_000_000_000, QueueAttributes.NO_LIMIT),
     MAX_BYTES("maxBps", 1, 2_000_000_000, QueueAttributes.NO_LIMIT),
-    /** 1: it takes half messages. */
+    /** Allows half messages if the value is 1. */
     TRANSACTION("transaction", 0, 1, 0),
     FIRST_QUERY_INTERVAL("firstQueryInterval", 1, 86_400, 5),
     MAX_QUERY_COUNT("maxQueryCount", 1, 1000, 15);
@@ -110,43 +115,43 @@ public enum Attribute {
         this.max = max;
     }
 
-    /** CMQ's name of the attribute, in requests and answers alike. */
+    /** Returns CMQ's name for the attribute, in both requests and responses. */
     public String parameter() {
         return parameter;
     }
 
-    /** The smallest value that CMQ allows. */
+    /** Returns the minimum value that CMQ allows. */
     public long min() {
         return min;
     }
 
-    /** The greatest value that CMQ allows. */
+    /** Returns the maximum value that CMQ allows. */
     public long max() {
         return max;
     }
 
-    /** The value of this attribute, in CMQ's unit. */
+    /** Returns the value of this attribute in CMQ's unit. */
     public long of(QueueAttributes queue) {
         var set = queue.optional().get(this);
         return set == null ? usual : set;
     }
 
-    /** Whether it is stored and answered only where somebody has set it. */
+    /** Returns whether the attribute is stored and reported only if it has been set. */
     public boolean isOptional() {
         return usual != ALWAYS_SET;
     }
 
-    /** Whether it is a limit, which binds nobody until somebody sets it. */
+    /** Returns whether the attribute is a limit, which does not apply until it is set. */
     public boolean isLimit() {
         return unset() == QueueAttributes.NO_LIMIT;
     }
 
-    /** Whether the queue obeys it: a limit that nobody set binds nobody. */
+    /** Returns whether the attribute applies to the queue. A limit that has not been set does not apply. */
     public boolean binds(QueueAttributes queue) {
         return of(queue) != QueueAttributes.NO_LIMIT;
     }
 
-    /** Its value where nobody set one. */
+    /** Returns the attribute's value when it has not been set. */
     long unset() {
         return of(QueueAttributes.UNSET);
     }

@@ -8,8 +8,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The attributes that a caller gave, and no others; immutable. The ranges of single values are checked as they come in,
- * what they must be to each other when they are applied.
+ * An immutable set of the attribute changes that a caller requested. The range of each value is checked when it is
+ * added, and constraints between values are checked when the changes are applied.
  */
 public final class AttributeChanges {
     private static final AttributeChanges NONE = new AttributeChanges(new EnumMap<>(Attribute.class), null, false);
@@ -28,14 +28,14 @@ public final class AttributeChanges {
         this.endsDeadLettering = endsDeadLettering;
     }
 
-    /** No change at all. */
+    /** Returns the empty set of changes. */
     public static AttributeChanges none() {
         return NONE;
     }
 
     /**
-     * These changes and one more; refuses with 4000/10350 what is out of CMQ's range. {@link QueueAttributes#NO_LIMIT} takes a
-     * limit away, so that a caller may write back what it read.
+     * Returns these changes plus one more, or fails with 4000/10350 if the value is outside CMQ's range.
+     * {@link QueueAttributes#NO_LIMIT} removes a limit, so that a caller can write back the values that it read.
      */
     public AttributeChanges with(Attribute attribute, long value) {
         if (value != attribute.unset() && (value < attribute.min() || value > attribute.max())) {
@@ -50,12 +50,14 @@ public final class AttributeChanges {
         return new AttributeChanges(more, deadLetterPolicy, endsDeadLettering);
     }
 
-    /** These changes, and this attribute as if nobody had ever set it. */
+    /** Returns these changes plus a reset of the attribute to its unset state. */
     public AttributeChanges without(Attribute attribute) {
         return with(attribute, attribute.unset());
     }
 
-    /** These changes and a dead-letter policy; refuses with 4000/10720 numbers out of CMQ's range. */
+    /**
+     * Returns these changes plus a dead-letter policy, or fails with 4000/10720 if its values are outside CMQ's range.
+     */
     public AttributeChanges with(DeadLetterPolicy policy) {
         if (policy instanceof DeadLetterPolicy.ByReceiveCount count
                 && (count.maxReceiveCount() < 1 || count.maxReceiveCount() > MAX_RECEIVE_COUNT)) {
@@ -72,14 +74,14 @@ public final class AttributeChanges {
         return new AttributeChanges(values, policy, false);
     }
 
-    /** These changes, and no dead-letter policy any more. */
+    /** Returns these changes plus the removal of the dead-letter policy. */
     public AttributeChanges withoutDeadLetterPolicy() {
         return new AttributeChanges(values, null, true);
     }
 
     /**
-     * These changes, with the retention raised to the rewind time if it would be shorter: a replayed message that is older than the
-     * retention would expire at once.
+     * Returns these changes with the retention raised to the rewind time if it would be shorter. A replayed message
+     * that is older than the retention would expire immediately.
      */
     public AttributeChanges withRetentionCoveringRewind(QueueAttributes before) {
         long rewind = values.getOrDefault(Attribute.REWIND, Attribute.REWIND.of(before));
@@ -95,14 +97,15 @@ public final class AttributeChanges {
         return attribute.min() + " to " + max + (attribute.isLimit() ? ", or none" : "");
     }
 
-    /** Whether the changes give the queue a dead-letter policy. */
+    /** Returns whether the changes set a dead-letter policy. */
     boolean changeDeadLetterPolicy() {
         return deadLetterPolicy != null;
     }
 
     /**
-     * What becomes of these attributes. Refuses a maxMsgSize beyond the configured limit (4000/10350), a rewind time
-     * beyond the retention (4000/10700), and dead-lettering by an age that no message reaches (4000/10720).
+     * Returns the attributes with these changes applied. Rejects a maxMsgSize above the configured limit (4000/10350),
+     * a rewind time above the retention (4000/10700), and dead-lettering at an age that no message can reach
+     * (4000/10720).
      */
     public QueueAttributes applyTo(QueueAttributes before, Limits limits) {
         var after = before;

@@ -25,68 +25,72 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * What the CMQ rules need of the broker that keeps the queues.
+ * The interface that the CMQ rules require of the broker that stores the queues.
  *
- * <p>A stage that completes normally means that the effect is durable. Stages fail with {@link
- * io.quorummq.core.CmqException} where CMQ has an answer for the case; any other failure is a bug or a broker that is
- * stopping, and the outcome of the call is unknown. No method blocks on storage; stages complete on pool threads, which
- * may write an answer but must not wait for anything.
+ * <p>A stage that completes normally means that the effect is durable. A stage fails with
+ * {@link io.quorummq.core.CmqException} if CMQ defines an error for the case. Any other failure indicates a bug or a
+ * stopping broker, and the outcome of the call is then unknown. No method blocks on storage. Stages complete on pool
+ * threads, which may write a response but must not block.
  */
 public interface Broker {
-    /** The feature level of the cluster, which decides what may be stored. */
+    /** Returns the feature level of the cluster, which determines what may be stored. */
     default FeatureLevel level() {
         return FeatureLevel.LATEST;
     }
 
-    /** The topics beside the queues. */
+    /** Returns the broker's topics. */
     TopicBroker topics();
 
-    /** Whose they are; empty for a broker that has the default tenant alone, without limits. */
+    /** Returns the broker's tenants, or an empty result if it has only the default tenant and no tenant limits. */
     default Optional<Tenants> tenants() {
         return Optional.empty();
     }
 
-    /** What became of their messages. */
+    /** Returns the broker's message traces. */
     Traces traces();
 
-    /** The queues and topics of every name, as the credential of this id may see them; all for an empty one. */
+    /**
+     * Returns the queues and topics, with any name, that the given credential may see. An empty credential ID sees all
+     * of them.
+     */
     Inventory inventory(String account);
 
-    /** The same of one tenant alone, by their addresses. */
+    /** Returns the inventory of one tenant, in which queues and topics are named by their addresses. */
     default Inventory inventory(String account, TenantName tenant) {
         return inventory(account);
     }
 
-    /** The same, to work on them. */
+    /** Returns the management operations that the given credential may perform. */
     Management management(String account);
 
-    /** The same of one tenant alone, by their addresses. */
+    /** Returns the management operations for one tenant, in which queues and topics are named by their addresses. */
     default Management management(String account, TenantName tenant) {
         return management(account);
     }
 
-    /** Every durable queue that CMQ callers may see, ordered by name without regard to case. */
+    /** Returns every durable queue that CMQ callers may see, ordered case-insensitively by name. */
     List<QueueRecord> queues();
 
-    /** The stored queues that CMQ callers do not see, in no order. */
+    /** Returns the durable queues that CMQ callers cannot see, in no particular order. */
     default List<OtherQueue> otherQueues() {
         return List.of();
     }
 
-    /** The queue of exactly this name, else the one that differs from it in case alone. */
+    /** Returns the queue with exactly this name, or else the one whose name differs only in case. */
     Optional<QueueRecord> find(QueueName name);
 
     /**
-     * The queue that callers mean who send or receive by this name: as {@link #find}, but who once wrote a name in another case goes
-     * on to mean the same queue when one of exactly this name comes up.
+     * Resolves the queue name of a send or receive. Works like {@link #find}, except that a name that once resolved to
+     * a queue in a different case keeps resolving to that queue, even if a queue with exactly this name is created
+     * later.
      */
     default Optional<QueueRecord> findMeant(QueueName name) {
         return find(name);
     }
 
     /**
-     * What has exactly this name and is no queue that CMQ callers may see, in a few words that follow "that of": no queue of this
-     * name can be made beside it.
+     * Describes the object that has exactly this name but is not a queue visible to CMQ callers, and therefore prevents
+     * a queue of this name from being created. The description is a noun phrase that can follow "that of".
      */
     default Optional<String> inTheWay(QueueName name) {
         return Optional.empty();
@@ -100,79 +104,89 @@ public interface Broker {
         return false;
     }
 
-    /** What the credential of this id lacks to do this with a queue, as broker.xml calls it; empty if it may. */
+    /**
+     * Returns the permission, by its name in broker.xml, that the credential lacks for this operation on the queue.
+     * Returns an empty result if the operation is allowed.
+     */
     default Optional<String> lacking(String account, Permission permission, QueueName queue) {
         return Optional.empty();
     }
 
-    /** Creates a governed queue; fails with 4460/10210 if one of exactly this name has come up meanwhile. */
+    /**
+     * Creates a governed queue. Fails with 4460/10210 if a queue with exactly this name was created in the meantime.
+     */
     CompletionStage<QueueRecord> create(QueueName name, QueueAttributes attributes);
 
     /** Replaces the attributes of a queue, which is governed from then on. */
     CompletionStage<QueueRecord> update(QueueRecord queue, QueueAttributes attributes);
 
     /**
-     * How many of the first messages of a queue, of so many at most, would be too old for it with these attributes. Those that are
-     * leased or delayed do not count.
+     * Counts how many of the queue's first messages, up to the given maximum, would be too old under these attributes.
+     * Leased and delayed messages are not counted.
      */
     CompletionStage<Long> countTooOld(QueueRecord queue, QueueAttributes attributes, int messagesMax);
 
-    /** Deletes the queue with all its messages and leases; waiting receives end empty. */
+    /** Deletes the queue with all its messages and leases. Waiting receives complete with no messages. */
     CompletionStage<Void> delete(QueueRecord queue);
 
-    /** Deletes every message of the queue in any state: visible, leased, delayed. */
+    /** Deletes every message of the queue, whether it is visible, leased or delayed. */
     CompletionStage<Void> clear(QueueRecord queue);
 
     /**
-     * Has every message come again that was produced since then, whoever consumed it; what somebody holds stays with them. Refuses with
-     * 4000/10680 a time that is to come, or before what the queue keeps.
+     * Replays every message produced since the given time, regardless of which consumer received it. Messages that
+     * consumers currently hold stay with them. Fails with 4000/10680 if the time is in the future or before the
+     * retained period.
      */
     CompletionStage<Void> rewind(QueueRecord queue, Instant since);
 
-    /** What {@link #rewind} would do; refuses what that refuses, and changes nothing. */
+    /** Previews {@link #rewind} without changing anything. Fails in the same cases. */
     CompletionStage<RewindPreview> previewRewind(QueueRecord queue, Instant since);
 
-    /** The queue's counts now. */
+    /** Returns the queue's current message counts. */
     QueueCounts counts(QueueRecord queue);
 
-    /** What is delayed and leased in all queues now, those that no CMQ caller sees included. */
+    /**
+     * Returns current statistics on the delayed and leased messages of all queues, including queues that CMQ callers
+     * cannot see.
+     */
     TimeFigures timeFigures();
 
-    /** The current usage of the broker's resource limits. */
+    /** Returns the current usage of the broker's resource limits. */
     default List<LimitUsage> limits() {
         return List.of();
     }
 
     /**
-     * Stores all messages in one atomic step; the ids come in the order of the messages. Refuses with 4410/10240 what
-     * {@link SendRules#checkRoom} says does not fit, and with 6070/10690 too many delayed messages.
+     * Stores all messages atomically and completes with their IDs in the same order. Fails with 4410/10240 if
+     * {@link SendRules#checkRoom} rejects them, and with 6070/10690 if there would be too many delayed messages.
      */
     CompletionStage<List<MessageId>> send(QueueRecord queue, List<NewMessage> messages);
 
     /**
-     * As {@link #send}, unless messages were sent to the queue under this id before, by whatever protocol, and the queue
-     * still remembers it: then stores nothing, and completes as the first send did, once that is durable. The ids follow
-     * from queue and id, so that a repetition is answered with the same ones. A send that failed leaves its id unused.
+     * Works like {@link #send}, but deduplicates by the given ID. If the queue still remembers an earlier send with
+     * this ID over any protocol, nothing is stored, and the call completes as the first send did once that send is
+     * durable. The message IDs are derived from the queue and the deduplication ID, so a repeated send returns the same
+     * ones. A failed send does not use up its ID.
      */
     CompletionStage<List<MessageId>> sendOnce(QueueRecord queue, List<NewMessage> messages, DeduplicationId id);
 
     /**
-     * Leases up to {@code max} visible messages for the queue's visibility time, waiting up to {@code wait} for the
-     * first one; completes with an empty list when there was none. Holds no thread while it waits. Fails with {@link
-     * BrokerClosedException} if the broker is closed before a message was leased.
+     * Leases up to {@code max} visible messages for the queue's visibility timeout, waiting up to {@code wait} for the
+     * first one. Completes with an empty list if there was none, and occupies no thread while it waits. Fails with
+     * {@link BrokerClosedException} if the broker is closed before a message was leased.
      *
-     * <p>A caller that has gone away cancels the future: a message whose lease was not recorded yet goes back
-     * uncounted.
+     * <p>Cancel the future when the caller has disconnected. A message whose lease has not been recorded yet then
+     * returns to the queue without counting as received.
      */
     CompletableFuture<List<Delivery>> receive(QueueRecord queue, int max, Duration wait);
 
     /**
-     * Deletes the messages that these handles lease, in one step; completes with the handles that are unknown, outdated
-     * or expired, in the order given.
+     * Atomically deletes the messages that these handles lease. Completes with the handles that are unknown, superseded
+     * or expired, in the given order.
      */
     CompletionStage<List<ReceiptHandle>> deleteLeased(QueueRecord queue, List<ReceiptHandle> handles);
 
-    /** Those of this queue. */
+    /** Returns the half messages of the queue. */
     default HalfMessages halfMessages(QueueRecord queue) {
         throw CmqError.NO_TRANSACTIONS.because("queueName", queue.name());
     }

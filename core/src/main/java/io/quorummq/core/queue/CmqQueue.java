@@ -20,8 +20,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * One queue as CMQ callers use it: the rules of its calls, then the broker. Refuses by throwing {@link
- * io.quorummq.core.CmqException} or by a stage that fails with one. Meant for one call, not to be kept.
+ * A CMQ caller's view of one queue, which validates each call and then passes it to the broker. A call is rejected by
+ * throwing {@link io.quorummq.core.CmqException} or by returning a stage that fails with one. An instance is meant for
+ * a single call and must not be cached.
  */
 public final class CmqQueue {
     private final Broker broker;
@@ -34,34 +35,37 @@ public final class CmqQueue {
         this.queues = queues;
     }
 
-    /** What was known of the queue when this call began. */
+    /** Returns the queue's record as of the start of this call. */
     public QueueRecord queue() {
         return queue;
     }
 
-    /** The bounds that hold for all queues. */
+    /** Returns the limits that apply to all queues. */
     public Limits limits() {
         return queues.limits();
     }
 
-    /** The queue's counts now. */
+    /** Returns the queue's current message counts. */
     public QueueCounts counts() {
         return broker.counts(queue);
     }
 
-    /** Changes what the caller gave and leaves the rest: a limit that nobody ever set still binds nobody. */
+    /** Changes the given attributes and keeps the others. A limit that was never set remains unset. */
     public CompletionStage<CmqQueue> set(AttributeChanges changes) {
         return setFrom(current -> changes);
     }
 
-    /** As {@link #set}, for changes that depend on the current attributes. No other change can come in between. */
+    /**
+     * Works like {@link #set}, for changes that depend on the current attributes. No other change can happen in
+     * between.
+     */
     public CompletionStage<CmqQueue> setFrom(Function<QueueAttributes, AttributeChanges> changes) {
         queues.require(broker, Permission.CHANGE, queue.name());
         return queues.change(
                 broker, queue.name(), (now, all) -> update(now, changed(now, changes.apply(now.attributes()), all)));
     }
 
-    /** What {@link #set} would do; refuses what that refuses, and changes nothing. */
+    /** Previews {@link #set} without changing anything. Fails in the same cases. */
     public CompletionStage<Preview> preview(AttributeChanges changes) {
         queues.require(broker, Permission.CHANGE, queue.name());
         var after = changed(queue, changes, queues.all(broker));
@@ -72,7 +76,7 @@ public final class CmqQueue {
 
     private QueueAttributes changed(QueueRecord now, AttributeChanges changes, List<QueueRecord> all) {
         var after = changes.applyTo(now.attributes(), queues.limits());
-        // the decisions of JMS senders would be delivered as messages
+        // Otherwise, the commit and rollback decisions of JMS producers would be delivered as ordinary messages.
         if (Attribute.TRANSACTION.of(now.attributes()) > Attribute.TRANSACTION.of(after)) {
             var undecided = broker.halfMessages(now).count();
             if (undecided > 0) {
@@ -85,7 +89,7 @@ public final class CmqQueue {
         return changes.changeDeadLetterPolicy() ? queues.withTarget(broker, now.name(), after, all) : after;
     }
 
-    /** Ends dead-lettering; refuses with 4000/10730 when there is none. */
+    /** Removes the dead-letter policy. Fails with 4000/10730 if there is none. */
     public CompletionStage<CmqQueue> unbindDeadLetterQueue() {
         queues.require(broker, Permission.CHANGE, queue.name());
         return queues.change(broker, queue.name(), (now, all) -> {
@@ -96,7 +100,9 @@ public final class CmqQueue {
         });
     }
 
-    /** Deletes the queue and all it holds; refuses with 4000/10750 while it is the dead-letter queue of another. */
+    /**
+     * Deletes the queue and all its messages. Fails with 4000/10750 while it is the dead-letter queue of another queue.
+     */
     public CompletionStage<Void> delete() {
         return queues.delete(queue.name());
     }
@@ -107,13 +113,16 @@ public final class CmqQueue {
         return broker.clear(queue);
     }
 
-    /** Has everything come again that was produced since then; refuses with 6050/10670 where the queue keeps nothing. */
+    /**
+     * Replays all messages produced since the given time. Fails with 6050/10670 if the queue does not retain consumed
+     * messages.
+     */
     public CompletionStage<Void> rewind(Instant since) {
         requireRewind();
         return broker.rewind(queue, since);
     }
 
-    /** What {@link #rewind} would do; refuses what that refuses, and changes nothing. */
+    /** Previews {@link #rewind} without changing anything. Fails in the same cases. */
     public CompletionStage<RewindPreview> previewRewind(Instant since) {
         requireRewind();
         return broker.previewRewind(queue, since);
@@ -127,22 +136,25 @@ public final class CmqQueue {
     }
 
     /**
-     * Stores the messages in one atomic step. Refuses the whole call for one message that is empty (4000/10120), too
-     * large (4400/10230) or delayed too long (4000/10692), for too many of them (4000/10370) or too many bytes together
-     * (4470/10300), and when the queue is full (4410/10240).
+     * Stores the messages atomically. The whole call fails if a message is empty (4000/10120), too large (4400/10230)
+     * or delayed too long (4000/10692), if the batch has too many messages (4000/10370) or too many bytes (4470/10300),
+     * or if the queue is full (4410/10240).
      */
     public CompletionStage<List<MessageId>> send(List<NewMessage> messages) {
         check(messages);
         return broker.send(queue, messages);
     }
 
-    /** As {@link #send}, but stores nothing if messages were sent under this id before; see {@link Broker#sendOnce}. */
+    /**
+     * Works like {@link #send}, but stores nothing if messages were sent with this ID before; see
+     * {@link Broker#sendOnce}.
+     */
     public CompletionStage<List<MessageId>> sendOnce(List<NewMessage> messages, DeduplicationId id) {
         check(messages);
         return broker.sendOnce(queue, messages, id);
     }
 
-    /** As {@link #send}, as half messages; refuses with 4490/10790 where the queue takes none. */
+    /** Works like {@link #send}, but stores half messages. Fails with 4490/10790 if the queue does not accept them. */
     public CompletionStage<List<MessageId>> prepare(
             List<NewMessage> messages, String account, OptionalLong firstQuerySeconds) {
         check(messages);
@@ -157,13 +169,13 @@ public final class CmqQueue {
         return Attribute.TRANSACTION.of(queue.attributes()) == 1;
     }
 
-    /** The half messages of this queue, for a caller with the permission to send. */
+    /** Returns the half messages of this queue. The caller must have the permission to send. */
     public HalfMessages halfMessages() {
         queues.require(broker, Permission.SEND, queue.name());
         return broker.halfMessages(queue);
     }
 
-    /** How many are undecided, if the queue takes any. */
+    /** Returns the number of undecided half messages, or an empty result if the queue does not accept them. */
     public OptionalLong halfMessageCount() {
         return takesHalfMessages() ? OptionalLong.of(broker.halfMessages(queue).count()) : OptionalLong.empty();
     }
@@ -183,8 +195,8 @@ public final class CmqQueue {
     }
 
     /**
-     * Leases up to {@code max} messages, waiting for the first one as long as the caller or else the queue says;
-     * completes with an empty list when there was none. Cancel the future when nobody waits for it any more.
+     * Leases up to {@code max} messages, waiting up to the given time for the first one, and completes with an empty
+     * list if there was none. Cancel the future when the caller no longer waits for it.
      */
     public CompletableFuture<List<Delivery>> receive(int max, Duration wait) {
         queues.require(broker, Permission.RECEIVE, queue.name());
@@ -196,8 +208,8 @@ public final class CmqQueue {
     }
 
     /**
-     * Deletes the messages that these handles lease, in one step; completes with the handles that lease none, in the
-     * order given, each as often as it was given.
+     * Atomically deletes the messages that these handles lease. Completes with the invalid handles in the given order,
+     * each as often as it was given.
      */
     public CompletionStage<List<ReceiptHandle>> delete(List<ReceiptHandle> handles) {
         queues.require(broker, Permission.RECEIVE, queue.name());
@@ -212,12 +224,12 @@ public final class CmqQueue {
         });
     }
 
-    /** How long a receive waits that names no time of its own. */
+    /** Returns the wait time for a receive that does not specify one. */
     public Duration pollingWait() {
         return queue.attributes().pollingWait();
     }
 
-    /** The id that CMQ answers for this queue's dead-letter queue. */
+    /** Returns the ID that CMQ responses report for this queue's dead-letter queue. */
     public Optional<String> deadLetterQueueId() {
         return queue.attributes().deadLetterPolicy().map(policy -> queues.idOf(policy.target()));
     }

@@ -4,15 +4,18 @@ package io.quorummq.core.queue;
 import io.quorummq.core.message.QueueName;
 import java.time.Duration;
 
-/** When a message leaves its queue for a dead-letter queue, and for which. */
+/** Defines when a message is moved to a dead-letter queue, and to which queue. */
 public sealed interface DeadLetterPolicy {
-    /** The queue that takes the dead letters. */
+    /** Returns the name of the dead-letter queue. */
     QueueName target();
 
-    /** The same policy with another queue for the dead letters. */
+    /** Returns the same policy with a different dead-letter queue. */
     DeadLetterPolicy withTarget(QueueName other);
 
-    /** CMQ's policy 0: received {@code maxReceiveCount} times (1 to 1000) without a delete. */
+    /**
+     * CMQ's policy 0, which dead-letters a message that was received {@code maxReceiveCount} times (1 to 1000) without
+     * being deleted.
+     */
     record ByReceiveCount(QueueName target, int maxReceiveCount) implements DeadLetterPolicy {
         @Override
         public DeadLetterPolicy withTarget(QueueName other) {
@@ -20,7 +23,10 @@ public sealed interface DeadLetterPolicy {
         }
     }
 
-    /** CMQ's policy 1: not deleted {@code maxTimeToLive} (300 to 43200 s) after it was enqueued. */
+    /**
+     * CMQ's policy 1, which dead-letters a message that is not deleted within {@code maxTimeToLive} (300 to 43200 s) of
+     * being enqueued.
+     */
     record ByAge(QueueName target, Duration maxTimeToLive) implements DeadLetterPolicy {
         @Override
         public DeadLetterPolicy withTarget(QueueName other) {

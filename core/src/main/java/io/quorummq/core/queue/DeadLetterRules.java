@@ -6,11 +6,14 @@ import io.quorummq.core.Limits;
 import io.quorummq.core.message.QueueName;
 import java.util.List;
 
-/** Which queue may send its dead letters to which: one step only, to a queue that exists, few sources for each. */
+/**
+ * Validates a queue's dead-letter policy. The dead-letter queue must exist, dead-letter queues cannot be chained, and
+ * each has a limited number of source queues.
+ */
 final class DeadLetterRules {
     private DeadLetterRules() {}
 
-    /** These attributes, with the dead-letter queue's name as that queue spells it; or a refusal. */
+    /** Validates the policy and returns the attributes with the dead-letter queue's name in its exact case. */
     static QueueAttributes checked(QueueName source, QueueAttributes attributes, List<QueueRecord> all, Limits limits) {
         var policy = attributes.deadLetterPolicy();
         if (policy.isEmpty()) {
@@ -39,7 +42,7 @@ final class DeadLetterRules {
         return attributes.withDeadLetterPolicy(policy.get().withTarget(target.name()));
     }
 
-    /** The queues whose dead letters go to this one. */
+    /** Returns the queues that use the given queue as their dead-letter queue. */
     static List<QueueRecord> sourcesOf(QueueName target, List<QueueRecord> all) {
         return all.stream()
                 .filter(queue -> queue.attributes()

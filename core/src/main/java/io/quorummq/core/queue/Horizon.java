@@ -7,21 +7,22 @@ import java.util.EnumMap;
 import java.util.Map;
 
 /**
- * How far ahead delayed messages are due. Those on pages go by the first message of their bucket, so they may be due later
- * than their horizon says by the span of a bucket: two minutes within eight hours, eight hours beyond.
+ * Classifies delayed messages by how far in the future they are due. Paged messages are classified by the first message
+ * of their bucket, so they may be due up to one bucket span later than their horizon indicates: two minutes within
+ * eight hours, and eight hours beyond that.
  */
 public enum Horizon {
-    /** In memory, in their queues: due within two minutes, or for other reasons on no page. */
+    /** Held in memory in their queues, because they are due within two minutes or are unpaged for another reason. */
     MEMORY("memory", Duration.ZERO),
-    /** Within a minute, overdue, or being read from their bucket because its time has come. */
+    /** Due within a minute, overdue, or currently being read from their bucket. */
     MINUTE("1m", Duration.ofMinutes(1)),
-    /** Within an hour. */
+    /** Due within an hour. */
     HOUR("1h", Duration.ofHours(1)),
-    /** Within a day. */
+    /** Due within a day. */
     DAY("1d", Duration.ofDays(1)),
-    /** Within thirty days. */
+    /** Due within thirty days. */
     MONTH("30d", Duration.ofDays(30)),
-    /** After that. */
+    /** Due after more than thirty days. */
     LATER("later", Duration.ZERO);
 
     private final String label;
@@ -32,24 +33,24 @@ public enum Horizon {
         this.reach = reach;
     }
 
-    /** As it is named in figures. */
+    /** Returns the label of this horizon in metrics and statistics. */
     public String label() {
         return label;
     }
 
-    /** Counts messages that are due between two times, in milliseconds since the epoch, the second one exclusive. */
+    /** Counts the messages that are due between two times, in milliseconds since the epoch. The end is exclusive. */
     @FunctionalInterface
     public interface Count {
-        /** How many there are. */
+        /** Returns the number of messages that are due in the interval. */
         long between(long from, long until);
     }
 
     /**
-     * Sorts all delayed messages into horizons.
+     * Counts all delayed messages by horizon.
      *
-     * @param inMemory how many wait in memory
-     * @param inBuckets how many lie in buckets
-     * @param buckets counts those of buckets that are not being read
+     * @param inMemory the number of messages that wait in memory
+     * @param inBuckets the number of messages in buckets
+     * @param buckets counts the messages in the buckets that are not being read
      */
     public static Map<Horizon, Long> sort(Instant now, long inMemory, long inBuckets, Count buckets) {
         var sorted = new EnumMap<Horizon, Long>(Horizon.class);
@@ -65,7 +66,7 @@ public enum Horizon {
         }
         var later = buckets.between(from, Long.MAX_VALUE);
         sorted.put(LATER, later);
-        // while messages move the counts are not of one moment
+        // The counts are not a consistent snapshot while messages are being moved.
         sorted.put(MINUTE, Math.max(0, rest - later));
         return sorted;
     }

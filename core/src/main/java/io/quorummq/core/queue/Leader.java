@@ -5,21 +5,25 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** Who serves the queues of a shard now: this node's own broker, another node, or nobody yet. Asked anew for every request. */
+/**
+ * Provides access to the current leader of a shard, which may be this node, another node or none. It is queried again
+ * for every request.
+ */
 public interface Leader {
-    /** The broker that is active on this node. */
+    /** Returns the broker that is active on this node, if any. */
     Optional<Broker> broker();
 
     /**
-     * Hands a request to the other node that leads; empty when none is known. Fails with {@link NotForwardedException} when that
-     * node did nothing of it; after any other failure its outcome is unknown. Cancelling the future tells the other node.
+     * Forwards a request to the leader on another node, or returns an empty result if no leader is known. The future
+     * fails with {@link NotForwardedException} if that node performed no part of the request; after any other failure,
+     * the outcome is unknown. Canceling the future notifies the other node.
      */
     Optional<CompletableFuture<byte[]>> forward(byte[] request);
 
-    /** Completes when the answers of the other two methods may have become different from what they were at this call. */
+    /** Returns a future that completes when the results of the other two methods may have changed since this call. */
     CompletableFuture<Void> change();
 
-    /** A node that is alone: its own broker or nobody. */
+    /** Returns the implementation for a single node, which uses its own broker if that is active and never forwards. */
     static Leader alone(Supplier<Optional<Broker>> active) {
         return new Leader() {
             @Override

@@ -1,7 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.queue;
 
-/** A request was not taken by the node it was meant for: it may be handed to another, or to the same again. */
+/**
+ * Thrown when the target node did not accept a forwarded request. The request can safely be retried on the same node or
+ * on another one.
+ */
 public final class NotForwardedException extends Exception {
     private static final long serialVersionUID = 1;
 

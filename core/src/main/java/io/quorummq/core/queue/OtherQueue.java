@@ -2,9 +2,10 @@
 package io.quorummq.core.queue;
 
 /**
- * A stored queue that CMQ callers do not see: a subscription, a last-value queue, one whose name CMQ does not allow.
+ * A durable queue that CMQ callers cannot see: a subscription, a last-value queue, or a queue whose name CMQ does not
+ * allow.
  *
- * @param address where its messages were sent, such as the topic of a subscription
- * @param messages how many it holds, in whatever state; approximate while they move
+ * @param address the address to which its messages are sent, such as the topic of a subscription
+ * @param messages the number of messages in any state; approximate while messages change state
  */
 public record OtherQueue(String name, String address, long messages) {}

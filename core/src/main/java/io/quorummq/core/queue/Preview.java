@@ -2,12 +2,12 @@
 package io.quorummq.core.queue;
 
 /**
- * What a change of attributes would do.
+ * The result of previewing a change of queue attributes.
  *
- * @param queue the queue as it would be
- * @param tooOld how many of its first {@link #MESSAGES_MAX} messages would be too old for it, and leave at once
+ * @param queue the queue as it would be after the change
+ * @param tooOld how many of its first {@link #MESSAGES_MAX} messages would be too old and be removed immediately
  */
 public record Preview(CmqQueue queue, long tooOld) {
-    /** How many messages are looked at. */
+    /** The maximum number of messages that a preview examines. */
     public static final int MESSAGES_MAX = 10_000;
 }

@@ -7,17 +7,17 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * How a CMQ queue behaves (section "attributes" of the CMQ queue API); immutable. Ranges are checked by
- * {@code AttributeChanges}, which is the only way a caller gets to change one.
+ * The immutable attributes of a CMQ queue (section "attributes" of the CMQ queue API). Ranges are checked by
+ * {@code AttributeChanges}, which is the only way for a caller to change them.
  *
- * @param maxMessages most messages kept, in any state (maxMsgHeapNum)
- * @param pollingWait how long a receive waits that names no time of its own
+ * @param maxMessages the maximum number of messages in any state (maxMsgHeapNum)
+ * @param pollingWait the wait time for a receive that does not specify one
  * @param visibilityTimeout how long a received message stays invisible
- * @param maxMessageBytes most bytes of one body
- * @param retention how long a message is kept after it was enqueued, whatever its state
- * @param rewind how long a deleted message is kept for rewinding; zero is off
- * @param trace whether what becomes of each message is recorded
- * @param optional those of the {@linkplain Attribute#isOptional optional attributes} that are set
+ * @param maxMessageBytes the maximum size of a body in bytes
+ * @param retention how long a message is kept after it was enqueued, regardless of its state
+ * @param rewind how long a deleted message is retained for rewinding; zero disables rewinding
+ * @param trace whether message tracing is enabled
+ * @param optional the {@linkplain Attribute#isOptional optional attributes} that are set
  */
 public record QueueAttributes(
         long maxMessages,
@@ -30,12 +30,12 @@ public record QueueAttributes(
         boolean trace,
         Map<Attribute, Long> optional) {
     /**
-     * What a limit holds that does not bind. It fits the integers of every SDK, and a node that knows no such limits takes it for
-     * a number that nobody reaches.
+     * The value of a limit that does not apply. It fits the integer type of every SDK, and a node that does not know
+     * this convention treats it as a limit that is never reached.
      */
     public static final int NO_LIMIT = Integer.MAX_VALUE;
 
-    /** What CreateQueue gives a queue where the caller says nothing. */
+    /** The attributes that CreateQueue uses when the caller specifies none. */
     public static final QueueAttributes DEFAULT = new QueueAttributes(
             100_000_000L,
             Duration.ZERO,
@@ -45,7 +45,7 @@ public record QueueAttributes(
             Duration.ZERO,
             Optional.empty());
 
-    /** What a queue has of which nobody set anything: no limits, and CMQ's defaults where there has to be a value. */
+    /** The attributes of a queue for which nothing was set: no limits, and CMQ's defaults where a value is required. */
     public static final QueueAttributes UNSET = new QueueAttributes(
             NO_LIMIT,
             DEFAULT.pollingWait(),
@@ -59,7 +59,7 @@ public record QueueAttributes(
         optional = Map.copyOf(optional);
     }
 
-    /** Without a trace. */
+    /** Creates attributes with tracing disabled. */
     public QueueAttributes(
             long maxMessages,
             Duration pollingWait,
@@ -80,7 +80,7 @@ public record QueueAttributes(
                 Map.of());
     }
 
-    /** How old a message may grow before it is deleted or becomes a dead letter; empty where age does not matter. */
+    /** Returns the age at which a message is deleted or dead-lettered, or an empty result if there is no age limit. */
     public Optional<Duration> maxAge() {
         var byAge = deadLetterPolicy
                 .filter(DeadLetterPolicy.ByAge.class::isInstance)
@@ -190,7 +190,7 @@ public record QueueAttributes(
                 optional);
     }
 
-    /** These attributes with this dead-letter policy. */
+    /** Returns a copy with the given dead-letter policy. */
     public QueueAttributes withDeadLetterPolicy(DeadLetterPolicy policy) {
         return new QueueAttributes(
                 maxMessages,
@@ -204,7 +204,7 @@ public record QueueAttributes(
                 optional);
     }
 
-    /** These attributes with dead-lettering off. */
+    /** Returns a copy without a dead-letter policy. */
     public QueueAttributes withoutDeadLetterPolicy() {
         return new QueueAttributes(
                 maxMessages,

@@ -6,18 +6,20 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * How many messages of a queue are in which state right now; approximate while messages move.
+ * The current number of a queue's messages in each state. The counts are approximate while messages change state.
  *
- * @param active visible now
- * @param leased received, not deleted, still invisible; those in delivery to JMS and AMQP consumers included
- * @param delayed sent or returned with a delay that has not run out
- * @param rewindable consumed, and kept for a rewind
- * @param paged how many of them all lie on pages on the disk rather than in the journal
- * @param added how many messages came into the queue since the broker started
- * @param acknowledged how many were deleted by CMQ callers or acknowledged by JMS and AMQP consumers since then
+ * @param active the visible messages
+ * @param leased the messages that were received but not deleted and are still invisible, including those in
+ *     delivery to JMS and AMQP consumers
+ * @param delayed the messages that were sent or released with a delay that has not elapsed
+ * @param rewindable the consumed messages that are retained for a rewind
+ * @param paged how many of all messages are in page files rather than in the journal
+ * @param added the messages added to the queue since the broker started
+ * @param acknowledged the messages deleted by CMQ callers or acknowledged by JMS and AMQP consumers since the
+ *     broker started
  * @param oldest when the oldest message in the queue was produced
- * @param nextDelayed when the first delayed message is due; about, while messages move
- * @param deadLetter where the first message in the queue comes from, if another queue gave it up
+ * @param nextDelayed when the first delayed message is due; approximate while messages are being moved
+ * @param deadLetter the origin of the first message in the queue, if it was dead-lettered from another queue
  */
 public record QueueCounts(
         long active,
@@ -30,7 +32,7 @@ public record QueueCounts(
         Optional<Instant> oldest,
         Optional<Instant> nextDelayed,
         Optional<DeadLetter> deadLetter) {
-    /** Counts of a queue without dead letters. */
+    /** Creates the counts of a queue without dead letters. */
     public QueueCounts(
             long active,
             long leased,

@@ -15,12 +15,12 @@ import java.util.Optional;
 final class QueueNames {
     private QueueNames() {}
 
-    /** The queue that callers mean who send or receive by this name. */
+    /** Returns the queue that a send or receive with this name refers to. */
     static QueueRecord meant(Broker broker, QueueName name) {
         return broker.findMeant(name).orElseThrow(() -> missing(broker, name));
     }
 
-    /** The queue of this name, else the one that differs from it in case alone. */
+    /** Returns the queue with this name, or else the one whose name differs only in case. */
     static QueueRecord forgiving(Broker broker, QueueName name) {
         return broker.find(name).orElseThrow(() -> missing(broker, name));
     }
@@ -34,7 +34,7 @@ final class QueueNames {
         return found;
     }
 
-    /** As {@link Broker#find}, among these. */
+    /** Works like {@link Broker#find}, but searches the given list. */
     static Optional<QueueRecord> among(List<QueueRecord> queues, QueueName name) {
         return queues.stream()
                 .filter(queue -> queue.name().equals(name))
@@ -44,7 +44,7 @@ final class QueueNames {
                         .findFirst());
     }
 
-    /** Refuses a name that a new queue cannot have. */
+    /** Throws if the name is not available for a new queue. */
     static void requireFree(Broker broker, QueueName name) {
         broker.find(name).ifPresent(found -> {
             throw found.name().equals(name)

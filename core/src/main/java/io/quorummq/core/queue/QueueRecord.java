@@ -5,10 +5,11 @@ import io.quorummq.core.message.QueueName;
 import java.time.Instant;
 
 /**
- * What the broker knows of one queue.
+ * The broker's metadata for one queue.
  *
- * @param id "queue-" and eight characters; stable for the life of the queue
- * @param governed whether CreateQueue or SetQueueAttributes has touched the queue: only then do its attributes bind anybody
+ * @param id "queue-" followed by eight characters; stable for the life of the queue
+ * @param governed whether the queue was created by CreateQueue or changed by SetQueueAttributes; its attributes are
+ *     enforced only in that case
  */
 public record QueueRecord(
         QueueName name, String id, QueueAttributes attributes, boolean governed, Instant created, Instant modified) {}

@@ -29,11 +29,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * All CMQ queues of the account, and the rules that bind more than one of them.
+ * One account's view of all CMQ queues, which enforces the rules that span more than one queue.
  *
- * <p>Every method refuses by throwing {@link io.quorummq.core.CmqException} or by a stage that fails with one; with
- * 6000/10050 while no broker is active on this node. No method blocks. What changes queues happens one after the other,
- * in the order of the calls, so that two callers cannot both pass a rule that has room for one.
+ * <p>A call is rejected by throwing {@link io.quorummq.core.CmqException} or by returning a stage that fails with one.
+ * The error is 6000/10050 while no broker is active on this node. No method blocks. Changes to queues run sequentially
+ * in call order, so that two callers cannot both pass a check that allows only one of them.
  */
 public final class Queues {
     private final Supplier<Optional<Broker>> active;
@@ -43,9 +43,9 @@ public final class Queues {
     private final TenantName tenant;
 
     /**
-     * The queues as this process itself may use them.
+     * Creates the unrestricted view that this process itself uses.
      *
-     * @param active the broker that is active on this node, if any; asked at every call
+     * @param active supplies the broker that is active on this node, if any; called for every operation
      */
     public Queues(Supplier<Optional<Broker>> active, Limits limits) {
         this(active, limits, new InTurn(), Optional.empty(), TenantName.DEFAULT);
@@ -64,12 +64,14 @@ public final class Queues {
         this.account = account;
     }
 
-    /** The same as the credential of this id may use them: what it may not do is refused with 4000/10461. */
+    /**
+     * Returns the view of the given credential, in which operations that it lacks permission for fail with 4000/10461.
+     */
     public Queues as(String secretId) {
         return as(secretId, Optional.empty());
     }
 
-    /** As above; an operator may ask for those of another tenant than its own. */
+    /** Returns the view of the given credential. An operator may request the view of a tenant other than its own. */
     public Queues as(String secretId, Optional<TenantName> asked) {
         var acting = active.get()
                 .flatMap(Broker::tenants)
@@ -78,7 +80,10 @@ public final class Queues {
         return new Queues(active, limits, changes, Optional.of(secretId), acting);
     }
 
-    /** Counts a request of the caller, or refuses it with 4480/10460. An operator's own work is never refused: it may be to lift a limit. */
+    /**
+     * Counts a request against the tenant's rate limit, or rejects it with 4480/10460. An operator's management
+     * requests are never rejected, because they may be needed to raise a limit.
+     */
     public void admit(Traffic traffic) {
         broker().tenants()
                 .filter(tenants -> traffic != Traffic.DECIDE)
@@ -86,19 +91,19 @@ public final class Queues {
                 .ifPresent(tenants -> tenants.admit(tenant, traffic));
     }
 
-    /** Whose queues these are. */
+    /** Returns the tenant that owns these queues. */
     public TenantName tenant() {
         return tenant;
     }
 
-    /** All tenants for an operator, else the caller's own. */
+    /** Returns the statistics of all tenants for an operator, and otherwise those of the caller's own tenant. */
     public List<Tenants.Figures> tenantFigures() {
         return broker().tenants()
                 .map(tenants -> tenants.figures(isOperator(tenants) ? any -> true : tenant::equals))
                 .orElse(List.of());
     }
 
-    /** To change them; refuses with 4000/10461 all but operators. */
+    /** Returns the interface for managing tenants. Fails with 4000/10461 unless the caller is an operator. */
     public Tenants tenants() {
         return broker().tenants()
                 .filter(this::isOperator)
@@ -112,14 +117,14 @@ public final class Queues {
         return account.map(tenants::isOperator).orElse(true);
     }
 
-    /** Those of this tenant. */
+    /** Returns the queues of this tenant. */
     List<QueueRecord> all(Broker broker) {
         return broker.queues().stream()
                 .filter(queue -> queue.name().tenant().equals(tenant))
                 .toList();
     }
 
-    /** The topics beside these queues, as the same caller may use them; with 6000/10050 while no broker is active on this node. */
+    /** Returns the same caller's view of the topics. Fails with 6000/10050 while no broker is active on this node. */
     public Topics topics() {
         var broker = broker();
         return new Topics(broker.topics(), limits, broker.level(), new Account() {
@@ -147,7 +152,7 @@ public final class Queues {
         });
     }
 
-    /** What became of the messages of a queue, for who may receive them. */
+    /** Searches the message trace of a queue. The caller must have the permission to receive from it. */
     public CompletionStage<TracePage> trace(QueueName name, TraceQuery query) {
         var broker = broker();
         var queue = QueueNames.forgiving(broker, name.in(tenant));
@@ -155,32 +160,35 @@ public final class Queues {
         return broker.traces().find(Destination.queue(queue.name().address()), own(query));
     }
 
-    /** The same of a topic. */
+    /** Searches the message trace of a topic. The caller must have the permission to receive from it. */
     public CompletionStage<TracePage> trace(TopicName name, TraceQuery query) {
         return broker().traces()
                 .find(Destination.topic(topics().getToReceive(name).name().address()), own(query));
     }
 
-    /** Traces outlive their queues, and so a deleted tenant of the same name. */
+    /**
+     * Restricts a query to the lifetime of the tenant. Traces outlive their queues and could otherwise expose events of
+     * a deleted tenant of the same name.
+     */
     private TraceQuery own(TraceQuery query) {
         return broker().tenants()
                 .map(tenants -> query.notBefore(tenants.get(tenant).createdMillis()))
                 .orElse(query);
     }
 
-    /** The queues and topics of every name, as the same caller may see them. */
+    /** Returns the queues and topics, with any name, that the caller may see. */
     public Inventory inventory() {
         var own = broker().inventory(account.orElse(""), tenant);
         return tenant.isDefault() ? own : new TenantInventory(own, tenant);
     }
 
-    /** The same, to work on them. */
+    /** Returns the management operations for the queues and topics that the caller may use. */
     public Management management() {
         var own = broker().management(account.orElse(""), tenant);
         return tenant.isDefault() ? own : new TenantManagement(own, tenant);
     }
 
-    /** Deletes a queue of any name; one that CMQ knows as {@link #delete} does. */
+    /** Deletes a queue with any name. A queue that is visible to CMQ is deleted with {@link #delete}. */
     public CompletionStage<Void> remove(String name) {
         var known = Optional.of(name)
                 .filter(QueueName::isValid)
@@ -190,15 +198,15 @@ public final class Queues {
         return known.isPresent() ? delete(known.get().name()) : management().remove(name);
     }
 
-    /** The bounds that hold for all queues. */
+    /** Returns the limits that apply to all queues. */
     public Limits limits() {
         return limits;
     }
 
     /**
-     * Creates a queue. Refuses a name that exists in any case or that something else has (4460/10210), a name with an underscore when names are
-     * strict (4000/10020), one governed queue too many (4450/10220), and what {@link AttributeChanges} and the dead-letter rules
-     * refuse.
+     * Creates a queue. Fails if the name exists in any letter case or belongs to something else (4460/10210), if it has
+     * an underscore and names are strict (4000/10020), if there would be too many governed queues (4450/10220), or if
+     * {@link AttributeChanges} or the dead-letter rules reject the attributes.
      */
     public CompletionStage<CmqQueue> create(QueueName given, AttributeChanges changes) {
         var name = given.in(tenant);
@@ -220,15 +228,18 @@ public final class Queues {
     }
 
     /**
-     * The queue of this name, which may differ in case, to send to it or receive from it; refuses with 4440/10100 when there is none,
-     * and with 4460/10210 when something else has the name.
+     * Returns the queue with this name, ignoring case, for sending or receiving. Fails with 4440/10100 if there is
+     * none, and with 4460/10210 if the name belongs to something else.
      */
     public CmqQueue get(QueueName name) {
         var broker = broker();
         return new CmqQueue(broker, QueueNames.meant(broker, name.in(tenant)), this);
     }
 
-    /** The queue of this name, which may differ in case, to look at it; refuses as {@link #get} does. */
+    /**
+     * Returns the queue with this name, ignoring case, for reading its attributes. Fails in the same cases as
+     * {@link #get}.
+     */
     public CmqQueue getToShow(QueueName name) {
         var broker = broker();
         var queue = QueueNames.forgiving(broker, name.in(tenant));
@@ -273,7 +284,7 @@ public final class Queues {
         });
     }
 
-    /** A subscription that sends its dead letters to this queue. */
+    /** Returns a subscription that uses this queue as its dead-letter queue, if there is one. */
     private static Optional<Subscription> pushingTo(TopicBroker topics, QueueName queue) {
         return topics.topics().stream()
                 .flatMap(topic -> topics.subscriptions(topic).stream())
@@ -282,18 +293,23 @@ public final class Queues {
                 .findFirst();
     }
 
-    /** The queues that the caller may use whose name holds the search word, a page of them, ordered by name. */
+    /**
+     * Returns one page of the queues that the caller may use and whose names contain the search word, ordered by name.
+     */
     public Page<QueueRecord> list(Page.Query query) {
         return page(query, seen());
     }
 
-    /** All that the caller may use, ordered by name. */
+    /** Returns all queues that the caller may use, ordered by name. */
     public List<QueueRecord> seen() {
         var broker = broker();
         return seen(broker, all(broker));
     }
 
-    /** The queues that send their dead letters to this one; refuses with 4440/10100 when it does not exist. */
+    /**
+     * Returns the queues that use the given queue as their dead-letter queue. Fails with 4440/10100 if it does not
+     * exist.
+     */
     public Page<QueueRecord> deadLetterSources(QueueName target, Page.Query query) {
         var broker = broker();
         var queue = QueueNames.forgiving(broker, target.in(tenant));
@@ -314,7 +330,7 @@ public final class Queues {
                         .toList();
     }
 
-    /** Refuses with 4000/10461 what the caller may not do. */
+    /** Fails with 4000/10461 if the caller lacks the permission on the queue. */
     void require(Broker broker, Permission permission, QueueName queue) {
         var lacking = account.flatMap(secretId -> broker.lacking(secretId, permission, queue));
         if (lacking.isPresent()) {
@@ -323,14 +339,17 @@ public final class Queues {
         }
     }
 
-    /** These attributes as {@link DeadLetterRules} let them pass. Dead letters are messages that the caller sends to their queue. */
+    /**
+     * Validates the attributes with {@link DeadLetterRules}. The caller also needs the permission to send to the
+     * dead-letter queue, because dead letters count as messages that the caller sends.
+     */
     QueueAttributes withTarget(Broker broker, QueueName source, QueueAttributes attributes, List<QueueRecord> all) {
         var checked = DeadLetterRules.checked(source, attributes, all, limits);
         checked.deadLetterPolicy().ifPresent(policy -> require(broker, Permission.SEND, policy.target()));
         return checked;
     }
 
-    /** The id of a queue, or its name when there is none (any more). */
+    /** Returns the ID of a queue, or its name if the queue does not exist. */
     public String idOf(QueueName name) {
         return broker().find(name)
                 .filter(queue -> queue.name().equals(name))
@@ -338,7 +357,7 @@ public final class Queues {
                 .orElse(name.value());
     }
 
-    /** Runs a change of one queue after all earlier changes, on the queue as it is by then. */
+    /** Runs a change of one queue after all earlier changes, against the queue's state at that time. */
     <T> CompletionStage<T> change(Broker broker, QueueName name, Change<T> change) {
         return changes.run(broker, () -> change.apply(QueueNames.unambiguous(broker, name.in(tenant)), all(broker)));
     }
@@ -347,12 +366,14 @@ public final class Queues {
         return active.get().orElseThrow(() -> CmqError.INTERNAL_ERROR.naming("no broker is active on this node"));
     }
 
-    /** A change of one queue, decided with all queues in view. */
+    /** A change of one queue that can take all queues into account. */
     interface Change<T> {
         CompletionStage<T> apply(QueueRecord queue, List<QueueRecord> all);
     }
 
-    /** Runs changes one after the other; a broker that never answers holds up its own changes only. */
+    /**
+     * Runs changes sequentially. A broker that never responds blocks only its own changes, not those of a later broker.
+     */
     private static final class InTurn {
         private Optional<Broker> of = Optional.empty();
         private CompletionStage<?> last = CompletableFuture.completedStage(null);

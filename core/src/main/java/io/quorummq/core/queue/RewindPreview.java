@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a rewind would do.
+ * The result of previewing a rewind.
  *
- * @param messages how many were consumed and would come again
+ * @param messages the number of consumed messages that would be replayed
  * @param first when the oldest of them was produced
- * @param last the same for the youngest
- * @param consumers the JMS and AMQP clients that receive from the queue now, by their addresses
+ * @param last when the newest of them was produced
+ * @param consumers the remote addresses of the JMS and AMQP clients that currently consume from the queue
  */
 public record RewindPreview(long messages, Optional<Instant> first, Optional<Instant> last, List<String> consumers) {
     public RewindPreview {

@@ -5,11 +5,12 @@ import io.quorummq.core.CmqError;
 import io.quorummq.core.message.QueueName;
 
 /**
- * What a governed queue demands of every message that is sent to it, by whatever protocol; a limit that nobody set demands
- * nothing, and neither does a queue that CMQ does not govern. Pure functions: they read no clock and no counter.
+ * The constraints that a governed queue places on every message sent to it over any protocol. A limit that has not been
+ * set does not apply, and a queue that CMQ does not govern has no constraints. The methods are pure functions that read
+ * no clock and no counter.
  */
 public record SendRules(QueueName queue, boolean governed, int maxMessageBytes, long maxMessages) {
-    /** The rules of this queue as it is now. */
+    /** Returns the rules for the queue's current attributes. */
     public static SendRules of(QueueRecord queue) {
         return new SendRules(
                 queue.name(),
@@ -18,12 +19,12 @@ public record SendRules(QueueName queue, boolean governed, int maxMessageBytes, 
                 queue.attributes().maxMessages());
     }
 
-    /** Whether the size of a body matters at all. */
+    /** Returns whether the size of a body is limited. */
     public boolean limitsSize() {
         return governed && maxMessageBytes != QueueAttributes.NO_LIMIT;
     }
 
-    /** Refuses with 4400/10230 a body of more bytes than the queue's maxMsgSize. */
+    /** Rejects a body that is larger than the queue's maxMsgSize with 4400/10230. */
     public void checkSize(long bodyBytes) {
         if (limitsSize() && bodyBytes > maxMessageBytes) {
             throw CmqError.MESSAGE_TOO_LARGE.because(
@@ -31,7 +32,7 @@ public record SendRules(QueueName queue, boolean governed, int maxMessageBytes, 
         }
     }
 
-    /** Refuses with 4410/10240 to add messages to a queue that would then hold more than its maxMsgHeapNum. */
+    /** Fails with 4410/10240 if adding the messages would exceed the queue's maxMsgHeapNum. */
     public void checkRoom(long messagesKept, int messagesAdded) {
         if (governed && maxMessages != QueueAttributes.NO_LIMIT && messagesKept + messagesAdded > maxMessages) {
             throw CmqError.TOO_MANY_MESSAGES.because(

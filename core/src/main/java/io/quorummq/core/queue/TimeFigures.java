@@ -8,15 +8,15 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What a broker has to do with time, at one moment: its delayed messages and its leases. What is counted begins anew with
- * each broker.
+ * A snapshot of a broker's statistics on delayed messages and leases. The counters restart with each broker.
  *
- * @param at when, by the cluster's clock
- * @param delayed how many messages are delayed, by when they are due; every horizon is there
- * @param next when the first of them is due, in the past if it is overdue; about, while messages move
- * @param delivered the delayed messages that became visible, by how late, the most punctual ones first
+ * @param at the time of the snapshot on the cluster clock
+ * @param delayed the number of delayed messages by due time; contains every horizon
+ * @param next when the first delayed message is due, which is in the past if it is overdue; approximate while
+ *     messages are being moved
+ * @param delivered the delayed messages that became visible, grouped by lateness in ascending order
  * @param moves how many messages were moved from one bucket to another
- * @param counted whether all that an earlier broker left is in {@code delayed}
+ * @param counted whether {@code delayed} already includes all messages that the previous broker left
  * @param leases the leases of CMQ callers
  */
 public record TimeFigures(
@@ -27,7 +27,7 @@ public record TimeFigures(
         long moves,
         boolean counted,
         Leases leases) {
-    /** Copies the collections. */
+    /** Makes defensive copies of the collections. */
     public TimeFigures {
         delayed = Map.copyOf(delayed);
         delivered = List.copyOf(delivered);
@@ -37,27 +37,28 @@ public record TimeFigures(
     }
 
     /**
-     * Delayed messages that became visible.
+     * The number of delayed messages that became visible within one lateness class.
      *
-     * @param lateAtMost how late at most, and later than the class before it; empty for all that were later still
+     * @param lateAtMost the upper bound of the class, whose lower bound is that of the previous class; empty for
+     *     the last, unbounded class
      */
     public record Delivered(Optional<Duration> lateAtMost, long messages) {}
 
     /**
-     * The leases of all queues.
+     * Statistics on the leases of all queues.
      *
-     * @param messages how many messages are under one
-     * @param bytes the memory that these take
-     * @param expired how many leases ran out
+     * @param messages the number of leased messages
+     * @param bytes the memory that these messages use
+     * @param expired the number of leases that have expired
      */
     public record Leases(long messages, long bytes, long expired) {}
 
-    /** How many messages are due by then, as {@link Horizon} says. */
+    /** Returns the number of delayed messages in the given {@link Horizon}. */
     public long delayed(Horizon horizon) {
         return delayed.getOrDefault(horizon, 0L);
     }
 
-    /** How long until the first delayed message is due; negative if it is overdue. */
+    /** Returns the time until the first delayed message is due, which is negative if it is overdue. */
     public Optional<Duration> untilNext() {
         return next.map(due -> Duration.between(at, due));
     }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** CMQ queues and their rules, and the port to the broker that keeps them. */
+/** CMQ queues, their rules, and the interface to the broker that stores them. */
 @NullMarked
 package io.quorummq.core.queue;
 

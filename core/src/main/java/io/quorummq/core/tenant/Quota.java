@@ -5,7 +5,7 @@ import io.quorummq.core.CmqError;
 import io.quorummq.core.CmqException;
 import java.util.Locale;
 
-/** What can be limited of a tenant. */
+/** The kinds of limits that can be set for a tenant. */
 public enum Quota {
     REQUESTS("maxQps", CmqError.INTERFACE_FREQUENCY),
     BYTES("maxBps", CmqError.INTERFACE_FREQUENCY),
@@ -16,7 +16,7 @@ public enum Quota {
     LEASED("maxLeased", CmqError.TOO_MANY_INACTIVE),
     DELAYED("maxDelayed", CmqError.TOO_MANY_INACTIVE);
 
-    /** The limit that nobody has set. */
+    /** The value of a limit that has not been set. */
     public static final int NONE = Integer.MAX_VALUE;
 
     private final String parameter;
@@ -27,17 +27,17 @@ public enum Quota {
         this.error = error;
     }
 
-    /** Its name in requests, in answers, and in the store. */
+    /** Returns the quota's name in requests, responses and stored records. */
     public String parameter() {
         return parameter;
     }
 
-    /** What is counted, as answers and metrics call it. */
+    /** Returns the name of the counted resource in responses and metrics. */
     public String noun() {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /** What a tenant is told that asks for more. */
+    /** Returns the error for a tenant that exceeds this quota. */
     public CmqException exceededBy(Tenant tenant) {
         return error.because("tenant", tenant.name(), parameter + "=" + tenant.limit(this));
     }

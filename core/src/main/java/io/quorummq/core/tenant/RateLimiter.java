@@ -9,7 +9,10 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 
-/** Bounds the requests and the bytes of a second, for a queue or a tenant. Never waits; costs no lock where no limit is set. */
+/**
+ * Limits the requests and bytes per second of a queue or a tenant. It never blocks, and takes no lock if no limit is
+ * set.
+ */
 public final class RateLimiter {
     private final ToLongFunction<Quota> limits;
     private final Function<Quota, CmqException> refusal;
@@ -18,7 +21,11 @@ public final class RateLimiter {
     private final TokenBucket bytes = new TokenBucket();
     private long refused;
 
-    /** @param limits asked each time for {@link Quota#REQUESTS} and {@link Quota#BYTES} */
+    /**
+     * Creates a rate limiter.
+     *
+     * @param limits supplies the current values of {@link Quota#REQUESTS} and {@link Quota#BYTES} on every call
+     */
     public RateLimiter(ToLongFunction<Quota> limits, Function<Quota, CmqException> refusal, LongSupplier nanoTime) {
         this.limits = limits;
         this.refusal = refusal;
@@ -29,7 +36,7 @@ public final class RateLimiter {
         return limits.applyAsLong(Quota.REQUESTS) != Quota.NONE || limits.applyAsLong(Quota.BYTES) != Quota.NONE;
     }
 
-    /** Counts a request, or refuses it if the rate is exceeded by more than it takes this long to make up for. */
+    /** Counts a request, or rejects it if returning to the allowed rate would take longer than the given time. */
     public void admit(Traffic traffic, Duration debtMax) {
         if (!binds()) {
             return;
@@ -53,12 +60,12 @@ public final class RateLimiter {
         }
     }
 
-    /** How long it takes until a send is within the rates again. */
+    /** Returns the time until a send is within the rate limits again. */
     public synchronized long nanosUntilFree() {
         return Math.max(debtOf(bytes, Quota.BYTES), debtOf(bucketOf(Traffic.SEND), Quota.REQUESTS));
     }
 
-    /** How many messages of this size a second allows. */
+    /** Returns how many messages of this size are allowed per second. */
     public long perSecond(long size) {
         return Math.min(limits.applyAsLong(Quota.REQUESTS), limits.applyAsLong(Quota.BYTES) / Math.max(1, size));
     }

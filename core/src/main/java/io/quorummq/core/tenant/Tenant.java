@@ -5,9 +5,10 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * A tenant with the limits that were set for it.
+ * A tenant and the limits that were set for it.
  *
- * @param createdMillis by the cluster's clock: what is older under its name was another's
+ * @param createdMillis the creation time on the cluster clock; older data under the same name belongs to a previous
+ *     tenant
  */
 public record Tenant(TenantName name, Map<Quota, Long> limits, long createdMillis) {
     public Tenant {
@@ -18,13 +19,13 @@ public record Tenant(TenantName name, Map<Quota, Long> limits, long createdMilli
         this(name, limits, 0);
     }
 
-    /** {@link Quota#NONE} where none was set. */
+    /** Returns the limit for a quota, or {@link Quota#NONE} if none was set. */
     public long limit(Quota quota) {
         var limit = limits.get(quota);
         return limit == null ? Quota.NONE : limit;
     }
 
-    /** With these limits in place of those that it has of their kinds. */
+    /** Returns a copy in which the given limits replace the existing ones of the same kind. */
     public Tenant with(Map<Quota, Long> changes) {
         var after = new HashMap<>(limits);
         after.putAll(changes);

@@ -6,16 +6,16 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 
 /**
- * Whose queues, topics and credentials these are. The queue {@code orders} of tenant {@code acme} is at the address
- * {@code acme.orders}; that of the default tenant at {@code orders}.
+ * The name of a tenant, which owns queues, topics and credentials. The queue {@code orders} of tenant {@code acme} has
+ * the address {@code acme.orders}, and that of the default tenant has the address {@code orders}.
  */
 public record TenantName(String value) {
     private static final Pattern FORM = Pattern.compile("[a-z][a-z0-9-]{0,31}");
 
-    /** Has all that no other tenant has. */
+    /** The tenant that owns everything that no other tenant owns. */
     public static final TenantName DEFAULT = new TenantName("default");
 
-    /** Refuses with 4000/10350 what cannot be the first word of an address. */
+    /** Rejects a name that cannot be the first word of an address with 4000/10350. */
     public TenantName {
         if (!isValid(value)) {
             throw CmqError.OUT_OF_RANGE.because(
@@ -27,7 +27,7 @@ public record TenantName(String value) {
         return FORM.matcher(value).matches();
     }
 
-    /** The tenant that an address names by its first word, whether there is such a tenant or not. */
+    /** Returns the tenant named by the first word of an address, whether or not that tenant exists. */
     public static TenantName namedBy(String address) {
         var dot = address.indexOf('.');
         var word = dot < 0 ? "" : address.substring(0, dot).toLowerCase(Locale.ROOT);
@@ -38,12 +38,12 @@ public record TenantName(String value) {
         return equals(DEFAULT);
     }
 
-    /** Where this tenant has what it knows by this name. */
+    /** Returns the address for a name in this tenant's namespace. */
     public String addressOf(String name) {
         return isDefault() ? name : value + '.' + name;
     }
 
-    /** The other way; an address that is not this tenant's stays as it is. */
+    /** Returns this tenant's name for an address. An address of another tenant is returned unchanged. */
     public String nameOf(String address) {
         var prefix = addressOf("");
         return address.startsWith(prefix) ? address.substring(prefix.length()) : address;

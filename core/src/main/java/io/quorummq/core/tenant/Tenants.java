@@ -7,34 +7,43 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 
-/** The tenants of a broker. No method blocks, and a stage that completes normally means that the effect is durable. */
+/**
+ * Manages the tenants of a broker. No method blocks, and a stage that completes normally means that the effect is
+ * durable.
+ */
 public interface Tenants {
-    /** The tenant of a credential, or the one that it asks to act for, which an operator alone may (else 4000/10461). */
+    /**
+     * Returns the credential's own tenant, or the tenant that it asks to act for. Only an operator may act for another
+     * tenant; other callers fail with 4000/10461.
+     */
     TenantName actingFor(String account, Optional<TenantName> asked);
 
-    /** Whether this credential manages the whole broker. */
+    /** Returns whether the credential may manage the whole broker. */
     boolean isOperator(String account);
 
-    /** Counts a request, or refuses it with 4480/10460. */
+    /** Counts a request against the tenant's rate limit, or rejects it with 4480/10460. */
     void admit(TenantName tenant, Traffic traffic);
 
     boolean exists(TenantName name);
 
-    /** Refuses with 4000/10110 one that does not exist. */
+    /** Returns the tenant, or fails with 4000/10110 if it does not exist. */
     Tenant get(TenantName name);
 
-    /** Ordered by name, the default tenant included. */
+    /** Returns the statistics of the matching tenants, including the default tenant, ordered by name. */
     List<Figures> figures(Predicate<TenantName> wanted);
 
-    /** Refuses a name that is taken, or that addresses begin with. */
+    /** Creates a tenant. Fails if the name is taken or is the first word of an existing address. */
     CompletionStage<Void> create(Tenant tenant);
 
-    /** Changes these limits, and leaves the others. */
+    /** Changes the given limits and keeps the others. */
     CompletionStage<Void> limit(TenantName name, Map<Quota, Long> changes);
 
-    /** Refuses while the tenant has credentials, queues, topics or dead letters. */
+    /** Deletes a tenant. Fails while it has credentials, queues, topics or dead letters. */
     CompletionStage<Void> delete(TenantName name);
 
-    /** What a tenant has now of all that is no rate, and how often its rates refused something since this node leads. */
+    /**
+     * A tenant's current usage of every quota except the rates, and how many requests its rate limits have rejected
+     * since this node became the leader.
+     */
     record Figures(Tenant tenant, Map<Quota, Long> used, long messages, long throttled) {}
 }

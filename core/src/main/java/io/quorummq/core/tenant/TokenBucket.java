@@ -1,7 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.tenant;
 
-/** A rate with a burst of one second. It can go into debt, so that what is larger than the burst passes too, and is paid afterwards. */
+/**
+ * A token bucket with a burst of one second. It can go into debt, so that a request larger than the burst is admitted
+ * and paid for afterwards.
+ */
 final class TokenBucket {
     private static final double NANOS_A_SECOND = 1e9;
 
@@ -9,13 +12,13 @@ final class TokenBucket {
     private double tokens;
     private long filledAt;
 
-    /** How long it takes until there is a token. */
+    /** Returns the time until a token is available. */
     long nanosUntilFree(long perSecond, long now) {
         if (perSecond == Quota.NONE) {
             rate = perSecond;
             return 0;
         }
-        // a new limit begins without the debts of the old one
+        // A new limit does not inherit the debt of the old one.
         tokens = rate != perSecond
                 ? (double) perSecond
                 : Math.min((double) rate, tokens + (now - filledAt) / NANOS_A_SECOND * rate);

@@ -1,12 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.tenant;
 
-/** Kinds of requests, each with a rate of its own: senders that flood must not keep receivers from emptying the queue. */
+/**
+ * The classes of requests. Each has its own rate limit, so that a flood of sends cannot prevent consumers from draining
+ * a queue.
+ */
 public enum Traffic {
     SEND,
     RECEIVE,
     SETTLE,
-    /** Of a half message, whose send was counted. Never refused: the TCP SDK would not hear it, and lose the message. */
+    /**
+     * The commit or rollback of a half message, whose send was already counted. It is never rejected, because the TCP
+     * SDK would not notice and would lose the message.
+     */
     DECIDE,
     OTHER
 }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** Tenants and what each may use, whatever broker keeps them. */
+/** Tenants and their quotas, independent of the broker that stores them. */
 @NullMarked
 package io.quorummq.core.tenant;
 

@@ -10,8 +10,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a task at the earliest of the times it was set to; never before it by the clock. The clock is not the one that the
- * timer goes by and may be put forward: the task runs a second after that at the latest.
+ * Runs a task at the earliest time for which it was set, and never before that time on the given clock. That clock is
+ * independent of the timer's and may be advanced, in which case the task runs at most one second later.
  */
 public final class Alarm {
     private static final long CLOCK_CHECK_MILLIS = 1000;
@@ -28,7 +28,7 @@ public final class Alarm {
         this.task = task;
     }
 
-    /** Makes sure that the task runs no later than at this time, in milliseconds. */
+    /** Ensures that the task runs no later than the given time, in milliseconds. */
     public synchronized void set(OptionalLong time) {
         if (time.isEmpty() || time.getAsLong() >= armedFor) {
             return;
@@ -41,7 +41,7 @@ public final class Alarm {
             armed = timer.schedule(this::sound, wait, TimeUnit.MILLISECONDS);
             armedFor = time.getAsLong();
         } catch (RejectedExecutionException stopping) {
-            armedFor = Long.MAX_VALUE; // the engine is being stopped; the next one reads the times from the journal
+            armedFor = Long.MAX_VALUE; // The engine is stopping. The next engine reads the times from the journal.
         }
     }
 

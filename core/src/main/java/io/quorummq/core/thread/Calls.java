@@ -5,9 +5,9 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
-/** Has an executor do work whose result somebody waits for. */
+/** Runs tasks on an executor and returns their results as futures. */
 public record Calls(Executor executor) {
-    /** Completes as the work ends: with what it returns, or with what it throws. */
+    /** Runs the task and returns a future that completes with its result or its exception. */
     public <T> CompletableFuture<T> call(Callable<T> work) {
         var future = new CompletableFuture<T>();
         executor.execute(() -> {

@@ -3,7 +3,7 @@ package io.quorummq.core.thread;
 
 import java.util.concurrent.ThreadFactory;
 
-/** Makes threads of one name that do not keep the process alive. */
+/** Creates daemon threads that all have the same name. */
 public record DaemonThreads(String name) implements ThreadFactory {
     @Override
     public Thread newThread(Runnable task) {

@@ -15,18 +15,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A pool that keeps few of its threads at work, since waking one costs more than most tasks. Tasks may block all the same: a watcher sets
- * further threads to work while the oldest task is not taken.
+ * A thread pool that keeps few threads active, because waking a thread costs more than most tasks. Tasks may still
+ * block: a watcher thread activates more threads while queued tasks are not being taken.
  */
 public final class FewAwakePool extends AbstractExecutorService {
-    /** As many as should be awake in a pool that shares the machine with the network's threads. */
+    /** The recommended number of active threads for a pool that shares the machine with the network threads. */
     public static final int HALF_THE_PROCESSORS = (Runtime.getRuntime().availableProcessors() + 1) / 2;
 
     private static final Logger LOG = LoggerFactory.getLogger(FewAwakePool.class);
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
     private static final int QUIET_LOOKS_MAX = 4;
 
-    /** A thread that is in one task for so many looks holds the others up, even if it does not wait. */
+    /**
+     * The number of checks after which a thread that is still in the same task counts as stalled, even if it is not
+     * blocked.
+     */
     private static final int RUNNING_LOOKS_MAX = 10;
 
     private static final long IDLE_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
@@ -44,7 +47,11 @@ public final class FewAwakePool extends AbstractExecutorService {
 
     private boolean isShutdown;
 
-    /** @param awakeUsual how many threads work at once while none is held up */
+    /**
+     * Creates a pool without starting any threads.
+     *
+     * @param awakeUsual the number of threads that are active at once while none is stalled
+     */
     public FewAwakePool(int awakeUsual, int threadsMax, ThreadFactory threads) {
         this.awakeUsual = awakeUsual;
         this.threadsMax = threadsMax;
@@ -61,11 +68,14 @@ public final class FewAwakePool extends AbstractExecutorService {
             tasks.addLast(task);
             sleeper = awake < awakeUsual ? oneMore() : watcherIfAsleep();
         }
-        // outside the lock, which it would wake up to wait for
+        // Unparks outside the lock, because the thread would otherwise wake up only to block on it.
         LockSupport.unpark(sleeper);
     }
 
-    /** Counts another thread as awake, and answers it if it has to be woken. */
+    /**
+     * Activates one more worker and returns its thread for unparking, or returns null if the pool is at its maximum
+     * size.
+     */
     private @Nullable Thread oneMore() {
         var worker = idle.pollLast();
         if (worker == null) {
@@ -130,19 +140,20 @@ public final class FewAwakePool extends AbstractExecutorService {
             }
         }
         if (awake < awakeUsual) {
-            // as many again as wait: a crowd of tasks that block is not served one at each look
+            // Activates as many threads as are blocked, so that a burst of blocking tasks is not served at one task per
+            // check.
             for (var more = Math.min(tasks.size(), Math.max(waiting, awakeUsual - awake)); more > 0; more--) {
                 LockSupport.unpark(oneMore());
             }
         }
     }
 
-    /** How many threads there are for tasks. */
+    /** Returns the number of worker threads. */
     public synchronized int threads() {
         return workers.size();
     }
 
-    /** How many of them have none. */
+    /** Returns the number of idle worker threads. */
     public synchronized int idleThreads() {
         return idle.size();
     }
@@ -183,7 +194,10 @@ public final class FewAwakePool extends AbstractExecutorService {
         return isTerminated();
     }
 
-    /** Shuts down, and interrupts what is not done after this time; answers whether all was done. */
+    /**
+     * Shuts the pool down and interrupts the tasks that have not finished within the given time. Returns whether all
+     * tasks finished in time.
+     */
     public boolean end(Duration patience) throws InterruptedException {
         shutdown();
         var isDone = awaitTermination(patience.toNanos(), TimeUnit.NANOSECONDS);
@@ -207,7 +221,10 @@ public final class FewAwakePool extends AbstractExecutorService {
         private int looks;
         private long idleSince;
 
-        /** The more run for long, the likelier it is that processors are short, and that another thread would not help. */
+        /**
+         * Returns whether this worker is stalled. The threshold grows with the number of long-running workers, because
+         * the CPUs are then likely to be saturated and another thread would not help.
+         */
         private boolean isHeldUp(int othersRunning) {
             return hasTask && (++looks >= RUNNING_LOOKS_MAX * (1 + othersRunning) || (looks > 1 && waits()));
         }
@@ -220,7 +237,7 @@ public final class FewAwakePool extends AbstractExecutorService {
             while (true) {
                 Runnable task;
                 synchronized (FewAwakePool.this) {
-                    // an interrupt was meant for the last task
+                    // Clears an interrupt that was meant for the previous task.
                     Thread.interrupted();
                     task = next();
                     if (state == State.ENDED) {
@@ -238,7 +255,7 @@ public final class FewAwakePool extends AbstractExecutorService {
         private @Nullable Runnable next() {
             if (state != State.IDLE) {
                 awake -= state == State.AWAKE ? 1 : 0;
-                // one that was just woken takes a task however many are awake
+                // A worker that was just woken takes a task regardless of how many are active.
                 var task = !hasTask || awake < awakeUsual ? tasks.pollFirst() : null;
                 hasTask = task != null;
                 looks = 0;

@@ -4,11 +4,11 @@ package io.quorummq.core.thread;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 
-/** Finds out why a future failed: what it hands out may be wrapped, once for each stage between. */
+/** Unwraps the failure of a future, which may be wrapped once for each intermediate stage. */
 public final class FutureFailure {
     private FutureFailure() {}
 
-    /** What the work itself threw; a failure that is not wrapped is its own cause. */
+    /** Returns the exception that the task itself threw. A failure that is not wrapped is returned unchanged. */
     public static Throwable cause(Throwable failure) {
         var unwrapped = failure;
         while (unwrapped instanceof CompletionException || unwrapped instanceof ExecutionException) {

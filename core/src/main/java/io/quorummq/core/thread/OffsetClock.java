@@ -6,7 +6,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Another clock's time, and what a test has skipped: in production nothing. */
+/** A clock that adds an offset to another clock so that tests can skip time. The offset is zero in production. */
 public final class OffsetClock implements InstantSource {
     private final InstantSource base;
     private final AtomicLong offsetMillis = new AtomicLong();
@@ -15,12 +15,12 @@ public final class OffsetClock implements InstantSource {
         this.base = base;
     }
 
-    /** How far this clock is ahead of those of clients, which nobody puts forward. */
+    /** Returns how far the clock is ahead of the clients' clocks, which are never advanced. */
     public static long offsetMillis(InstantSource clock) {
         return clock instanceof OffsetClock offset ? offset.offsetMillis.get() : 0;
     }
 
-    /** Skips this time. */
+    /** Advances the clock by the given time. */
     public void advance(Duration time) {
         offsetMillis.addAndGet(time.toMillis());
     }

@@ -9,21 +9,29 @@ import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Work whose end nobody waits for: what it throws is logged, where a future would keep it to itself. */
+/**
+ * Runs background work whose result no caller waits for, and logs the exceptions that a future would otherwise swallow.
+ */
 public final class Unattended {
     private Unattended() {}
 
-    /** Made when there is something to log: a timer may run before the log is configured, which would then stay off for good. */
+    /**
+     * Returns the logger, which is looked up only when needed. A timer may run before logging is configured, and
+     * creating a logger then would disable logging permanently.
+     */
     private static Logger log() {
         return LoggerFactory.getLogger(Unattended.class);
     }
 
-    /** The last step of a chain: gets the result, or why there is none, as {@link CompletionStage#whenComplete} hands it out. */
+    /**
+     * Adds the final step of a chain, which receives the result or the failure as with
+     * {@link CompletionStage#whenComplete}.
+     */
     public static <T> void whenDone(CompletionStage<T> stage, BiConsumer<? super T, ? super Throwable> step) {
         stage.whenComplete((result, failure) -> guarded(() -> step.accept(result, failure)));
     }
 
-    /** For a stage that needs nothing after it, unless it fails. */
+    /** Logs the failure of a stage that needs no further handling. */
     public static void logFailure(CompletionStage<?> stage, String what) {
         whenDone(stage, (done, failure) -> {
             if (failure != null) {
@@ -32,7 +40,10 @@ public final class Unattended {
         });
     }
 
-    /** Again and again, the first time after one pause, until the timer is shut down; also after a time that failed. */
+    /**
+     * Runs the task repeatedly with a fixed delay, starting after one delay, until the timer is shut down. A failed run
+     * does not stop the schedule.
+     */
     public static void every(ScheduledExecutorService timer, Duration pause, Runnable work) {
         var unused = timer.scheduleWithFixedDelay(
                 () -> guarded(work), pause.toNanos(), pause.toNanos(), TimeUnit.NANOSECONDS);

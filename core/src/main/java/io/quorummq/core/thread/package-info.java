@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** Threads, and what becomes of work that runs on others. */
+/** Thread pools, timers and utilities for asynchronous work. */
 @NullMarked
 package io.quorummq.core.thread;
 

@@ -6,19 +6,21 @@ import io.quorummq.core.tenant.TenantName;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/** Whose topics these are, and what their rules need of his queues. */
+/** The caller of a topic operation, together with the queue operations that the topic rules need on its behalf. */
 public interface Account {
-    /** The id of the caller's credential; empty for this process itself, which may do everything. */
+    /**
+     * Returns the ID of the caller's credential, or an empty string for this process itself, which has all permissions.
+     */
     String id();
 
-    /** Whose topics the caller means. */
+    /** Returns the tenant whose topics the caller is using. */
     default TenantName tenant() {
         return TenantName.DEFAULT;
     }
 
     /**
-     * The queue of this name as it is spelled, to send to it; refuses with 4440/10100 when there is none, and with 4000/10461 when the
-     * caller may not send there.
+     * Resolves a target queue and returns its name in the exact case. Fails with 4440/10100 if there is no such queue,
+     * and with 4000/10461 if the caller may not send to it.
      */
     QueueName target(QueueName name);
 

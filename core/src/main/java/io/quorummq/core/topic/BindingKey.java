@@ -3,22 +3,24 @@ package io.quorummq.core.topic;
 
 import java.util.List;
 
-/** A pattern of routing keys: {@code *} stands for exactly one word, {@code #} for any number of words, none included. */
+/**
+ * A pattern that matches routing keys. {@code *} matches exactly one word, and {@code #} matches zero or more words.
+ */
 public final class BindingKey {
     private final String value;
     private final List<String> words;
 
-    /** Refuses what is no {@link RoutingKey} either. */
+    /** Rejects a value that would not be a valid {@link RoutingKey} either. */
     public BindingKey(String value) {
         RoutingKey.check("bindingKey", value);
         this.value = value;
         this.words = RoutingKey.words(value);
     }
 
-    /** Whether a message with this key is one of those meant. */
+    /** Returns whether the routing key matches this pattern. */
     public boolean matches(String key) {
         var given = RoutingKey.words(key);
-        // which of the given words may come next, once the pattern's words so far are used up
+        // Element i is true if the pattern's words so far match the first i words of the key.
         var reached = new boolean[given.size() + 1];
         reached[0] = true;
         for (var word : words) {

@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.topic;
 
-/** How a message looks that is pushed. */
+/** The format in which a message is pushed to an HTTP endpoint. */
 public enum ContentFormat {
-    /** The body in an envelope of JSON, which says where it comes from. */
+    /** The body in a JSON envelope that identifies its origin. */
     JSON,
-    /** The body alone. */
+    /** Only the body. */
     SIMPLIFIED,
-    /** The body alone, and CloudEvents 1.0's attributes as headers. */
+    /** Only the body, with the CloudEvents 1.0 attributes as HTTP headers. */
     CLOUDEVENTS_BINARY,
-    /** A CloudEvents 1.0 envelope of JSON. */
+    /** A CloudEvents 1.0 JSON envelope. */
     CLOUDEVENTS_STRUCTURED
 }

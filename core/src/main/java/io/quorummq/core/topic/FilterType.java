@@ -4,7 +4,7 @@ package io.quorummq.core.topic;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** What the subscriptions of a topic filter by; fixed when the topic is made. */
+/** The criterion by which the subscriptions of a topic filter messages. It is fixed when the topic is created. */
 public enum FilterType {
     TAGS(1),
     ROUTING_KEY(2);
@@ -15,12 +15,12 @@ public enum FilterType {
         this.number = number;
     }
 
-    /** What CMQ calls it. */
+    /** Returns the number that CMQ uses for this type. */
     public int number() {
         return number;
     }
 
-    /** The one that CMQ calls by this number. */
+    /** Returns the type with the given CMQ number. */
     public static Optional<FilterType> of(int number) {
         return Arrays.stream(values()).filter(type -> type.number == number).findFirst();
     }

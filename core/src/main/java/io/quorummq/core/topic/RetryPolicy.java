@@ -5,9 +5,9 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
-/** When a message is pushed again that its endpoint did not take. */
+/** The schedule for retrying a push that the endpoint did not accept. */
 public enum RetryPolicy {
-    /** Three times, each after 10 to 20 seconds. */
+    /** Retries three times, each after 10 to 20 seconds. */
     BACKOFF_RETRY(3) {
         @Override
         Duration delay(int failed, RandomGenerator random) {
@@ -15,7 +15,7 @@ public enum RetryPolicy {
         }
     },
 
-    /** After 1, 2, 4 and so on up to 512 seconds, then every 512 seconds, for about a day. */
+    /** Retries after 1, 2, 4 and so on up to 512 seconds, and then every 512 seconds, for about a day. */
     EXPONENTIAL_DECAY_RETRY(176) {
         @Override
         Duration delay(int failed, RandomGenerator random) {
@@ -29,7 +29,7 @@ public enum RetryPolicy {
         this.retries = retries;
     }
 
-    /** How long to wait after so many attempts that failed; empty when that was the last one. */
+    /** Returns the delay after the given number of failed attempts, or an empty result if no retries are left. */
     public Optional<Duration> after(int failed, RandomGenerator random) {
         return failed > retries ? Optional.empty() : Optional.of(delay(failed, random));
     }

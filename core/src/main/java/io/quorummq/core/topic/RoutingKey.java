@@ -5,12 +5,12 @@ import io.quorummq.core.CmqError;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** What a message is routed by: words joined by dots, 64 bytes at most. */
+/** The key by which a published message is routed. It consists of dot-separated words and has at most 64 bytes. */
 public record RoutingKey(String value) {
     static final int BYTES_MAX = 64;
     static final int DOTS_MAX = 15;
 
-    /** Refuses a key that is too long (4000/10350), or that has more than 15 dots (4000/10691). */
+    /** Rejects a key that is too long (4000/10350) or has more than 15 dots (4000/10691). */
     public RoutingKey {
         check("routingKey", value);
     }

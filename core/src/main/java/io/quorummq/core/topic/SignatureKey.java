@@ -6,16 +6,17 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.util.Base64;
 
 /**
- * The key that the push requests of a subscription are signed with.
+ * The key with which the push requests of a subscription are signed.
  *
  * @param text the key as it was given
- * @param isEncoded whether the key is the Base64 data after {@code whsec_}, as in Standard Webhooks, rather than the text itself. Stored
- *     with the subscription, because a key with that prefix that was set below feature level 4 signs with its text.
+ * @param isEncoded whether the key is the Base64 data after {@code whsec_}, as in Standard Webhooks, rather than
+ *     the text itself. This is stored with the subscription, because a key with that prefix that was set below feature
+ *     level 4 signs with its text.
  */
 public record SignatureKey(String text, boolean isEncoded) {
     private static final String PREFIX = "whsec_";
 
-    /** A new key, which is encoded if it has the form of a Standard Webhooks secret. */
+    /** Creates a key, which is treated as encoded if it has the form of a Standard Webhooks secret. */
     public static SignatureKey of(String text) {
         try {
             return new SignatureKey(text, text.startsWith(PREFIX) && decode(text).length > 0);
@@ -28,7 +29,7 @@ public record SignatureKey(String text, boolean isEncoded) {
         return Base64.getDecoder().decode(text.substring(PREFIX.length()));
     }
 
-    /** The key for the HMAC. */
+    /** Returns the key bytes for the HMAC. */
     public byte[] bytes() {
         return isEncoded ? decode(text) : text.getBytes(UTF_8);
     }

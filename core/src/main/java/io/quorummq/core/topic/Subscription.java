@@ -4,10 +4,10 @@ package io.quorummq.core.topic;
 import java.time.Instant;
 
 /**
- * What the broker knows of one subscription of a CMQ caller.
+ * The broker's metadata for one CMQ subscription.
  *
- * @param id "subsc-" and eight characters; stable for the life of the subscription
- * @param owner the id of the credential that made it
+ * @param id "subsc-" followed by eight characters; stable for the life of the subscription
+ * @param owner the ID of the credential that created it
  */
 public record Subscription(
         TopicName topic,

@@ -5,15 +5,18 @@ import io.quorummq.core.CmqError;
 import java.util.List;
 import java.util.Optional;
 
-/** Which messages of its topic a subscription gets. */
+/** Selects the messages of a topic that a subscription receives. */
 public sealed interface SubscriptionFilter {
-    /** What gets every message of a topic that filters by tags. */
+    /** The filter that matches every message of a topic that filters by tags. */
     SubscriptionFilter ALL = new ByTags(Tags.NONE);
 
-    /** Whether it gets a message with these tags and this routing key, which need not be what CMQ allows: JMS may have sent it. */
+    /**
+     * Returns whether a message with these tags and this routing key matches. The values may violate CMQ's constraints,
+     * because the message may have been sent over JMS.
+     */
     boolean matches(List<String> tags, Optional<String> routingKey);
 
-    /** Those with one of these tags; without tags all. */
+    /** Matches messages that have any of these tags, or all messages if no tags are given. */
     record ByTags(Tags tags) implements SubscriptionFilter {
         @Override
         public boolean matches(List<String> given, Optional<String> routingKey) {
@@ -21,11 +24,11 @@ public sealed interface SubscriptionFilter {
         }
     }
 
-    /** Those whose routing key one of these patterns matches. */
+    /** Matches messages whose routing key matches any of these patterns. */
     record ByRoutingKey(List<BindingKey> keys) implements SubscriptionFilter {
         static final int KEYS_MAX = 5;
 
-        /** Refuses no key at all (4000/10710) and more than five (4000/10680). */
+        /** Rejects an empty list of keys (4000/10710) and more than five keys (4000/10680). */
         public ByRoutingKey {
             keys = List.copyOf(keys);
             if (keys.isEmpty()) {

@@ -4,16 +4,16 @@ package io.quorummq.core.topic;
 import io.quorummq.core.CmqError;
 import io.quorummq.core.message.QueueName;
 
-/** The name of a subscription, which is unique within its topic, in the grammar of queues' names. */
+/** The name of a subscription, which is unique within its topic and follows the grammar of queue names. */
 public record SubscriptionName(String value) {
-    /** Refuses with 4000/10580 what CMQ's grammar does not allow. */
+    /** Rejects a name that CMQ's grammar does not allow with 4000/10580. */
     public SubscriptionName {
         if (!QueueName.isValid(value)) {
             throw CmqError.SUBSCRIPTION_NAME_FORMAT.because("subscriptionName", value);
         }
     }
 
-    /** Whether CMQ takes both for the same subscription. */
+    /** Returns whether CMQ treats both names as the same subscription. */
     public boolean matches(SubscriptionName other) {
         return value.equalsIgnoreCase(other.value);
     }

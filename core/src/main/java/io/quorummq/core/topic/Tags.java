@@ -4,14 +4,17 @@ package io.quorummq.core.topic;
 import io.quorummq.core.CmqError;
 import java.util.List;
 
-/** The tags of a message, or those that a subscription asks for: five at most, of up to 64 characters each. */
+/** The tags of a message or of a subscription's filter. There are at most five tags, each of up to 64 characters. */
 public record Tags(List<String> values) {
     public static final Tags NONE = new Tags(List.of());
 
     static final int COUNT_MAX = 5;
     private static final int LENGTH_MAX = 64;
 
-    /** Refuses with 4000/10720 what CMQ does not allow; a comma would join two tags into one in CMQ's push header. */
+    /**
+     * Rejects tags that CMQ does not allow with 4000/10720. Commas are not allowed, because they separate the tags in
+     * CMQ's push header.
+     */
     public Tags {
         values = List.copyOf(values);
         if (values.size() > COUNT_MAX) {

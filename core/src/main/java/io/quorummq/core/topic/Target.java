@@ -5,21 +5,21 @@ import io.quorummq.core.message.QueueName;
 import java.net.URI;
 import java.util.Optional;
 
-/** Where the messages of a subscription go. */
+/** The destination to which a subscription delivers its messages. */
 public sealed interface Target {
-    /** What CMQ calls the endpoint. */
+    /** Returns the endpoint as CMQ reports it. */
     String endpoint();
 
-    /** CMQ's {@code notifyStrategy}. */
+    /** Returns the retry policy, which CMQ calls {@code notifyStrategy}. */
     RetryPolicy retries();
 
     /**
-     * Each message becomes a new one of this queue.
+     * A target that copies each message into a queue as a new message.
      *
-     * @param retries only stored and reported: the copy is part of the publish, so it is never retried
+     * @param retries only stored and reported; the copy is part of the publish, so it is never retried
      */
     record OfQueue(QueueName queue, RetryPolicy retries) implements Target {
-        /** With the default policy. */
+        /** Creates a target with the default retry policy. */
         public OfQueue(QueueName queue) {
             this(queue, RetryPolicy.EXPONENTIAL_DECAY_RETRY);
         }
@@ -31,11 +31,11 @@ public sealed interface Target {
     }
 
     /**
-     * Each message is posted to this address.
+     * A target that posts each message to a URL.
      *
-     * @param deadLetterQueue takes what the endpoint did not take in the end
-     * @param signatureKey what each request is signed with; not signed without one
-     * @param ordered whether each message waits until the one before it was taken or given up
+     * @param deadLetterQueue the queue for messages that the endpoint has not accepted after the last retry
+     * @param signatureKey the key with which each request is signed; requests are unsigned without one
+     * @param ordered whether each message waits until the previous one was accepted, dead-lettered or discarded
      */
     record OfHttp(
             URI uri,
@@ -45,7 +45,7 @@ public sealed interface Target {
             Optional<SignatureKey> signatureKey,
             boolean ordered)
             implements Target {
-        /** Gets its messages as fast as it takes them, in any order. */
+        /** Creates a target that receives messages in any order, as fast as it accepts them. */
         public OfHttp(
                 URI uri,
                 RetryPolicy retries,

@@ -4,12 +4,13 @@ package io.quorummq.core.topic;
 import java.time.Instant;
 
 /**
- * What the broker knows of one topic.
+ * The broker's metadata for one topic.
  *
- * @param id "topic-" and eight characters; stable for the life of the topic
- * @param owner the id of the credential that made it; empty for a topic of JMS or AMQP that no CMQ caller has touched
- * @param maxMessageBytes the greatest body that may be published
- * @param trace whether what becomes of each message is recorded
+ * @param id "topic-" followed by eight characters; stable for the life of the topic
+ * @param owner the ID of the credential that created it; empty for a JMS or AMQP topic that no CMQ caller has
+ *     changed
+ * @param maxMessageBytes the maximum size of a published body
+ * @param trace whether message tracing is enabled
  */
 public record Topic(
         TopicName name,

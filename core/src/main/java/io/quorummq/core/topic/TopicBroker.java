@@ -8,52 +8,60 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * What the CMQ rules need of the broker that keeps the topics. Stages complete and fail as those of {@link
- * io.quorummq.core.queue.Broker} do, and no method blocks on storage.
+ * The interface that the CMQ rules require of the broker that stores the topics. Stages complete and fail like those of
+ * {@link io.quorummq.core.queue.Broker}, and no method blocks on storage.
  */
 public interface TopicBroker {
-    /** Every topic that CMQ callers may see, ordered by name without regard to case: those of JMS and AMQP too. */
+    /**
+     * Returns every topic that CMQ callers may see, including JMS and AMQP topics, ordered case-insensitively by name.
+     */
     List<Topic> topics();
 
-    /** The topic of exactly this name, else the one that differs from it in case alone. */
+    /** Returns the topic with exactly this name, or else the one whose name differs only in case. */
     Optional<Topic> find(TopicName name);
 
-    /** What the credential of this id lacks to do this with a topic, as broker.xml calls it; empty if it may. */
+    /**
+     * Returns the permission, by its name in broker.xml, that the credential lacks for this operation on the topic.
+     * Returns an empty result if the operation is allowed.
+     */
     Optional<String> lacking(String account, Permission permission, TopicName topic);
 
-    /** Creates a topic; fails with 4460/10550 if one of exactly this name has come up meanwhile. */
+    /** Creates a topic. Fails with 4460/10550 if a topic with exactly this name was created in the meantime. */
     CompletionStage<Topic> create(
             TopicName name, String owner, int maxMessageBytes, FilterType filterType, boolean trace);
 
-    /** Stores a topic in place of the one of its name, and completes with it as it is known from now on. */
+    /** Stores new attributes for a topic and completes with the updated topic. */
     CompletionStage<Topic> update(Topic topic, int maxMessageBytes, boolean trace);
 
-    /** Deletes a topic that has no subscription; fails with 4000/10540 if there is one, be it of JMS. */
+    /** Deletes a topic. Fails with 4000/10540 if it has any subscription, including a JMS subscription. */
     CompletionStage<Void> delete(Topic topic);
 
-    /** The subscriptions of CMQ callers to this topic, ordered by name. */
+    /** Returns the CMQ subscriptions of the topic, ordered by name. */
     List<Subscription> subscriptions(Topic topic);
 
-    /** Creates a subscription, which gets what its filter matches from then on. */
+    /** Creates a subscription, which from then on receives the messages that match its filter. */
     CompletionStage<Subscription> subscribe(
             Topic topic, SubscriptionName name, String owner, Target target, SubscriptionFilter filter);
 
-    /** Replaces filter and target of a subscription, the latter by one of its kind; what it has not pushed yet goes there. */
+    /**
+     * Replaces the filter and the target of a subscription. The new target must be of the same kind, and it also
+     * receives the messages that have not been pushed yet.
+     */
     CompletionStage<Subscription> update(Subscription subscription, Target target, SubscriptionFilter filter);
 
-    /** Ends a subscription, and deletes what was not pushed yet. */
+    /** Deletes a subscription and the messages that it has not pushed yet. */
     CompletionStage<Void> delete(Subscription subscription);
 
-    /** How many messages of the subscription were not pushed yet. */
+    /** Returns how many messages of the subscription have not been pushed yet. */
     long count(Subscription subscription);
 
-    /** How many messages of the topic were not taken yet by one of its subscribers, be it of JMS. */
+    /** Returns how many messages of the topic its subscribers, including JMS subscribers, have not consumed yet. */
     long count(Topic topic);
 
     /**
-     * Gives every subscription, be it of JMS, a copy of each message that its filter matches: all in one atomic step. Refuses with
-     * 6030/10650 when the topic has no subscription, with 6030/10730 when no filter matches one of the messages, and with what {@link
-     * io.quorummq.core.queue.Broker#send} says of a queue that has no room.
+     * Atomically gives every subscription, including JMS subscriptions, a copy of each message that matches its filter.
+     * Fails with 6030/10650 if the topic has no subscription, with 6030/10730 if a message matches no filter, and with
+     * the errors of {@link io.quorummq.core.queue.Broker#send} if a queue has no capacity.
      */
     CompletionStage<List<MessageId>> publish(Topic topic, List<PublishedMessage> messages);
 }

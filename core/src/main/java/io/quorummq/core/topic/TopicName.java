@@ -6,41 +6,41 @@ import io.quorummq.core.message.QueueName;
 import io.quorummq.core.tenant.TenantName;
 import java.util.Optional;
 
-/** The name of a CMQ topic, in the grammar of queues' names. A queue may have the same one. */
+/** The name of a CMQ topic, which follows the grammar of queue names. A queue may have the same name. */
 public record TopicName(TenantName tenant, String value) {
-    /** Refuses with 4000/10590 what CMQ's grammar does not allow. */
+    /** Rejects a name that CMQ's grammar does not allow with 4000/10590. */
     public TopicName {
         if (!isValid(value)) {
             throw CmqError.TOPIC_NAME_FORMAT.because("topicName", value);
         }
     }
 
-    /** Of the default tenant. */
+    /** Creates a name in the default tenant. */
     public TopicName(String value) {
         this(TenantName.DEFAULT, value);
     }
 
-    /** The name that this address spells, if CMQ's grammar allows it; its tenant need not exist. */
+    /** Parses an address as a topic name, if CMQ's grammar allows it. The tenant does not have to exist. */
     public static Optional<TopicName> at(String address) {
         return QueueName.at(address).map(name -> new TopicName(name.tenant(), name.value()));
     }
 
-    /** What this tenant means by the same name. */
+    /** Returns the same name in the given tenant. */
     public TopicName in(TenantName other) {
         return other.equals(tenant) ? this : new TopicName(other, value);
     }
 
-    /** What JMS and AMQP call it. */
+    /** Returns the address by which JMS and AMQP clients refer to the topic. */
     public String address() {
         return tenant.addressOf(value);
     }
 
-    /** Whether CMQ's grammar allows this name. */
+    /** Returns whether CMQ's grammar allows this name. */
     public static boolean isValid(String value) {
         return QueueName.isValid(value);
     }
 
-    /** Whether CMQ takes both for the same topic. */
+    /** Returns whether CMQ treats both names as the same topic. */
     public boolean matches(TopicName other) {
         return tenant.equals(other.tenant) && value.equalsIgnoreCase(other.value);
     }

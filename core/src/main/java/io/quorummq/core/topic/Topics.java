@@ -14,8 +14,9 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * All CMQ topics as one caller may use them, and the rules of its calls. Refuses by throwing {@link io.quorummq.core.CmqException} or
- * by a stage that fails with one. Meant for one call, not to be kept.
+ * One caller's view of all CMQ topics, which validates each call. A call is rejected by throwing
+ * {@link io.quorummq.core.CmqException} or by returning a stage that fails with one. An instance is meant for a single
+ * call and must not be cached.
  */
 public final class Topics {
     private static final int TOPICS_MAX = 1000;
@@ -27,7 +28,7 @@ public final class Topics {
     private final FeatureLevel level;
     private final Account account;
 
-    /** The topics of this broker as this caller may use them. */
+    /** Creates the given caller's view of the broker's topics. */
     public Topics(TopicBroker broker, Limits limits, FeatureLevel level, Account account) {
         this.broker = broker;
         this.limits = limits;
@@ -35,7 +36,10 @@ public final class Topics {
         this.account = account;
     }
 
-    /** Creates a topic; refuses a name that exists in any case (4460/10550) and one topic too many (4450/10610). */
+    /**
+     * Creates a topic. Fails if the name exists in any letter case (4460/10550) or if there would be too many topics
+     * (4450/10610).
+     */
     public CompletionStage<Topic> create(
             TopicName given, OptionalInt maxMessageBytes, FilterType filterType, boolean trace) {
         var name = given.in(account.tenant());
@@ -57,26 +61,26 @@ public final class Topics {
         });
     }
 
-    /** The topic of this name, which may differ in case; refuses with 4440/10600 when there is none. */
+    /** Returns the topic with this name, ignoring case. Fails with 4440/10600 if there is none. */
     public Topic get(TopicName name) {
         var topic = found(name);
         require(Permission.SEE, topic.name());
         return topic;
     }
 
-    /** The same, for who may receive its messages. */
+    /** Returns the topic with this name, ignoring case. The caller must have the permission to receive its messages. */
     public Topic getToReceive(TopicName name) {
         var topic = found(name);
         require(Permission.RECEIVE, topic.name());
         return topic;
     }
 
-    /** How many messages of the topic were not taken yet by one of its subscribers. */
+    /** Returns how many messages of the topic its subscribers have not consumed yet. */
     public long count(Topic topic) {
         return broker.count(topic);
     }
 
-    /** Changes what the caller gave and leaves the rest. */
+    /** Changes the given attributes and keeps the others. */
     public CompletionStage<Topic> set(TopicName name, OptionalInt maxMessageBytes, OptionalInt trace) {
         require(Permission.CHANGE, found(name).name());
         return account.inTurn(() -> {
@@ -88,18 +92,20 @@ public final class Topics {
         });
     }
 
-    /** Deletes a topic; refuses with 4000/10540 while it has subscriptions. */
+    /** Deletes a topic. Fails with 4000/10540 while it has subscriptions. */
     public CompletionStage<Void> delete(TopicName name) {
         require(Permission.DELETE, found(name).name());
         return account.inTurn(() -> broker.delete(found(name)));
     }
 
-    /** The topics that the caller may use whose name holds the search word, a page of them, ordered by name. */
+    /**
+     * Returns one page of the topics that the caller may use and whose names contain the search word, ordered by name.
+     */
     public Page<Topic> list(Page.Query query) {
         return query.of(seen(), topic -> topic.name().value());
     }
 
-    /** All that the caller may use, ordered by name. */
+    /** Returns all topics that the caller may use, ordered by name. */
     public List<Topic> seen() {
         return all().filter(topic -> account.id().isEmpty()
                         || broker.lacking(account.id(), Permission.SEE, topic.name())
@@ -108,9 +114,9 @@ public final class Topics {
     }
 
     /**
-     * Publishes all messages in one atomic step. Refuses the whole call for one message that is empty (4000/10120) or too large
-     * (4400/10230), for too many of them (4000/10370) or too many bytes together (4470/10300), for one without a routing key to a
-     * topic that filters by them (4000/10700), and for what {@link TopicBroker#publish} refuses.
+     * Publishes all messages atomically. The whole call fails if a message is empty (4000/10120) or too large
+     * (4400/10230), if the batch has too many messages (4000/10370) or too many bytes (4470/10300), if a message lacks
+     * a routing key and the topic filters by routing keys (4000/10700), or if {@link TopicBroker#publish} fails.
      */
     public CompletionStage<List<MessageId>> publish(TopicName name, List<PublishedMessage> messages) {
         var topic = found(name);
@@ -143,8 +149,8 @@ public final class Topics {
     }
 
     /**
-     * Subscribes to a topic. Refuses a name that exists in any case (4490/10470), one subscription too many (4500/10480), a filter of
-     * another type than the topic's, and a queue that does not exist.
+     * Subscribes to a topic. Fails if the name exists in any letter case (4490/10470), if there would be too many
+     * subscriptions (4500/10480), if the filter type differs from the topic's, or if the target queue does not exist.
      */
     public CompletionStage<Subscription> subscribe(
             TopicName topic, SubscriptionName name, Target target, SubscriptionFilter filter) {
@@ -171,8 +177,8 @@ public final class Topics {
     }
 
     /**
-     * Replaces a subscription's target and filter by what this makes of them. Refuses what {@link #subscribe} does, and a target of
-     * another protocol.
+     * Replaces a subscription's target and filter with the results of the given functions. Fails in the same cases as
+     * {@link #subscribe}, and if the new target has a different protocol.
      */
     public CompletionStage<Subscription> change(
             TopicName topic,
@@ -196,31 +202,31 @@ public final class Topics {
         });
     }
 
-    /** Ends a subscription; refuses with 4000/10560 when there is none. */
+    /** Deletes a subscription. Fails with 4000/10560 if it does not exist. */
     public CompletionStage<Void> unsubscribe(TopicName topic, SubscriptionName name) {
         require(Permission.RECEIVE, found(topic).name());
         return account.inTurn(() -> broker.delete(found(topic, name)));
     }
 
-    /** The subscription of this name, which may differ in case; refuses with 4000/10560 when there is none. */
+    /** Returns the subscription with this name, ignoring case. Fails with 4000/10560 if there is none. */
     public Subscription subscription(TopicName topic, SubscriptionName name) {
         require(Permission.SEE, found(topic).name());
         return found(topic, name);
     }
 
-    /** How many messages of the subscription were not pushed yet. */
+    /** Returns how many messages of the subscription have not been pushed yet. */
     public long count(Subscription subscription) {
         return broker.count(subscription);
     }
 
-    /** The subscriptions to this topic whose name holds the search word, a page of them, ordered by name. */
+    /** Returns one page of the topic's subscriptions whose names contain the search word, ordered by name. */
     public Page<Subscription> subscriptions(TopicName topic, Page.Query query) {
         return query.of(
                 broker.subscriptions(get(topic)),
                 subscription -> subscription.name().value());
     }
 
-    /** All subscriptions to a topic that the caller was given. */
+    /** Returns all subscriptions of a topic that the caller has already looked up. */
     public List<Subscription> subscriptions(Topic topic) {
         return broker.subscriptions(topic);
     }
@@ -249,7 +255,10 @@ public final class Topics {
         return maxMessageBytes;
     }
 
-    /** The target with its queues as they are spelled, and with nothing that a node of the cluster's feature level cannot use. */
+    /**
+     * Validates the target and returns it with its queue names in their exact case, and without settings that the
+     * cluster's feature level does not support.
+     */
     private Target checked(Target target) {
         var isUpgraded = level.allows(FeatureLevel.OWNERSHIP);
         if (target instanceof Target.OfQueue ofQueue) {

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** CMQ's topics and subscriptions: their rules, whatever broker keeps them. */
+/** The rules for CMQ topics and subscriptions, independent of the broker that stores them. */
 @NullMarked
 package io.quorummq.core.topic;
 

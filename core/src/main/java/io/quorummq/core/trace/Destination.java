@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.trace;
 
-/** The queue or the topic that has a trace; one of each may have the same name. */
+/** Identifies the queue or topic that a trace belongs to. A queue and a topic may have the same name. */
 public record Destination(String name, boolean isTopic) {
     public static Destination queue(String name) {
         return new Destination(name, false);

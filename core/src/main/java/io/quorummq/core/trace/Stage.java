@@ -3,7 +3,9 @@ package io.quorummq.core.trace;
 
 import java.util.Locale;
 
-/** What can happen to a message. They are stored by their place here: a new one comes last. */
+/**
+ * The stages in the life of a traced message. They are stored by ordinal, so new constants must be added at the end.
+ */
 public enum Stage {
     PRODUCED,
     STORED,
@@ -13,10 +15,10 @@ public enum Stage {
     EXPIRED,
     DEAD_LETTERED,
     PUSHED,
-    /** Of all messages of a queue since some time. */
+    /** A rewind, which applies to all messages of a queue that were produced since a given time. */
     REWOUND;
 
-    /** As users read it. */
+    /** Returns the name of the stage as it is shown to users. */
     public String word() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }

@@ -19,11 +19,12 @@ import java.util.zip.DeflaterOutputStream;
 import java.util.zip.InflaterInputStream;
 
 /**
- * Events that are stored together. Format 1: that number in a byte, the length of the rest, the first and last time, how many events
- * there are and how many were dropped, the sorted hash codes of their names and ids after their number, and the events in zlib.
+ * A block of trace events that are stored together. Format 1 consists of the format number in one byte, the length of
+ * the rest, the first and last timestamps, the number of events, the number of dropped events, the count and the sorted
+ * hash codes of the destination names and message IDs, and the zlib-compressed events.
  */
 public final class TraceBlock {
-    /** No block has more. */
+    /** The maximum number of events in a block. */
     public static final int EVENTS_MAX = 4096;
 
     private static final byte FORMAT = 1;
@@ -47,7 +48,10 @@ public final class TraceBlock {
         packed = bytes.slice();
     }
 
-    /** The stored form of at least one event, before which so many were dropped, the first at that time. */
+    /**
+     * Encodes a block of at least one event, together with the number of events that were dropped before it and the
+     * time of the first dropped event.
+     */
     public static ByteBuffer encode(List<TraceEvent> events, long dropped, long droppedSince) throws IOException {
         var times = events.stream().mapToLong(TraceEvent::time).summaryStatistics();
         var keys = keysOf(events);
@@ -97,7 +101,7 @@ public final class TraceBlock {
         }
     }
 
-    /** Those of a segment, without a last one that a crash cut off, and without those of later formats. */
+    /** Returns the blocks of a segment, skipping blocks in newer formats and a final block that a crash truncated. */
     static List<TraceBlock> allOf(ByteBuffer segment) {
         var blocks = new ArrayList<TraceBlock>();
         while (segment.remaining() >= FRAME_BYTES) {
@@ -126,7 +130,7 @@ public final class TraceBlock {
         return first <= to && last >= from;
     }
 
-    /** False if no event has this name of a destination or id of a message. */
+    /** Returns false if no event in the block has this destination name or message ID. False positives are possible. */
     boolean mayName(String key) {
         return Arrays.binarySearch(keys, key.hashCode()) >= 0;
     }

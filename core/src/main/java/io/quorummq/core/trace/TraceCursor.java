@@ -5,18 +5,19 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Where a search goes on.
+ * The position at which a trace search continues.
  *
- * @param passed how many events of that segment were looked at
- * @param produced when the message that is searched for was produced, which tells the rewinds that it took part in; 0 until it is found
+ * @param passed how many events of the segment have been examined
+ * @param produced when the searched message was produced, which determines the rewinds that affected it; 0 until
+ *     the message is found
  */
 public record TraceCursor(long segment, long passed, long produced) {
-    /** Before the oldest event. */
+    /** The position before the oldest event. */
     public static final TraceCursor FIRST = new TraceCursor(0, 0, 0);
 
     private static final Pattern TEXT = Pattern.compile("([0-9]{1,18})-([0-9]{1,18})-([0-9]{1,18})");
 
-    /** What {@link #toString} has written. */
+    /** Parses the output of {@link #toString}. */
     public static Optional<TraceCursor> parse(String text) {
         var parts = TEXT.matcher(text);
         return parts.matches()

@@ -2,12 +2,12 @@
 package io.quorummq.core.trace;
 
 /**
- * One thing that happened to a message.
+ * One event in the trace of a message.
  *
- * @param time in milliseconds of the cluster's clock
- * @param subscription whose copy of a topic's message it happened to; else empty
- * @param client who did it; empty for the broker itself
- * @param detail a few words for people; may be empty
+ * @param time the time in milliseconds on the cluster clock
+ * @param subscription the subscription whose copy of a topic's message was affected; otherwise empty
+ * @param client the client that caused the event; empty for the broker itself
+ * @param detail a short human-readable description; may be empty
  */
 public record TraceEvent(
         long time,
@@ -25,12 +25,12 @@ public record TraceEvent(
         detail = bounded(detail);
     }
 
-    /** Clients choose ids and names. */
+    /** Truncates a text, because clients can choose IDs and names of any length. */
     static String bounded(String text) {
         return text.length() <= CHARACTERS_MAX ? text : text.substring(0, CHARACTERS_MAX);
     }
 
-    /** The same, which became true only then. */
+    /** Returns a copy of this event with the later time at which it took effect. */
     public TraceEvent at(long later) {
         return new TraceEvent(later, stage, destination, subscription, message, client, detail);
     }

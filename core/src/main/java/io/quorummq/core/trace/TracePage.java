@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a search has found, in the order in which it was recorded.
+ * One page of trace search results, in the order in which they were recorded.
  *
- * @param dropped how many events, of whatever queue, could not be recorded in the time that was searched
- * @param next where there may be more
+ * @param dropped how many events, of any queue, could not be recorded during the searched period
+ * @param next the cursor at which there may be more results
  */
 public record TracePage(List<TraceEvent> events, long dropped, Optional<TraceCursor> next) {}

@@ -2,18 +2,18 @@
 package io.quorummq.core.trace;
 
 /**
- * Which events of a queue or a topic are asked for.
+ * Selects trace events of a queue or a topic.
  *
- * @param messageId either id of one message; empty for all messages
- * @param from the first time, in milliseconds
- * @param to the last time, included
+ * @param messageId the broker's or the producer's ID of one message; empty for all messages
+ * @param from the start time in milliseconds
+ * @param to the end time, inclusive
  */
 public record TraceQuery(String messageId, long from, long to, int eventsMax, TraceCursor cursor) {
     public TraceQuery {
         messageId = TraceEvent.bounded(messageId);
     }
 
-    /** The same without what is older than this. */
+    /** Returns a copy that excludes events older than the given time. */
     public TraceQuery notBefore(long oldest) {
         return new TraceQuery(messageId, Math.max(from, oldest), to, eventsMax, cursor);
     }

@@ -7,9 +7,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Gathers the answer to one query from segments, the oldest first. */
+/** Collects the results of one trace query from the segments, oldest first. */
 public final class TraceSearch {
-    /** So that an answer comes in a second or two, however rare its events are. */
+    /**
+     * Limits the segments per query so that the response takes only a second or two, however rare the matching events
+     * are.
+     */
     private static final int SEGMENTS_MAX = 64;
 
     private static final String ID_OF_REWINDS =
@@ -30,22 +33,22 @@ public final class TraceSearch {
         this.produced = next.produced();
     }
 
-    /** No segment of a smaller number is needed any more. */
+    /** Returns the lowest segment number that the search still needs. */
     public long nextSegment() {
         return next.segment();
     }
 
-    /** No event before this time is needed. */
+    /** Returns the earliest event time that the search needs. */
     public long from() {
         return query.from();
     }
 
-    /** Whether the rest is left to another query. */
+    /** Returns whether this page is full, so that further results are left to another query. */
     public boolean isFull() {
         return found.size() >= query.eventsMax() || segments >= SEGMENTS_MAX;
     }
 
-    /** Looks at the segment of this number, until the answer is full. */
+    /** Searches the segment with the given number until the page is full. */
     public void read(long segment, ByteBuffer bytes) throws IOException {
         var passed = segment == next.segment() ? next.passed() : 0;
         var before = 0L;
@@ -63,7 +66,7 @@ public final class TraceSearch {
         next = new TraceCursor(segment + 1, 0, produced);
     }
 
-    /** Answers how many of its events have been looked at. */
+    /** Searches a block and returns how many of its events have been examined. */
     private int read(TraceBlock block, int passed) throws IOException {
         dropped += passed == 0 ? block.dropped() : 0;
         var id = query.messageId();
@@ -94,7 +97,7 @@ public final class TraceSearch {
                 : event.message().isCalled(query.messageId());
     }
 
-    /** The answer, when it is full or there is no segment left. */
+    /** Returns the result. To be called when the page is full or no segment is left. */
     public TracePage page() {
         return new TracePage(List.copyOf(found), dropped, isFull() ? Optional.of(next) : Optional.empty());
     }

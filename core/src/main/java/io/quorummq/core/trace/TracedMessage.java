@@ -2,12 +2,13 @@
 package io.quorummq.core.trace;
 
 /**
- * What a trace knows of a message; never its body.
+ * The information about a message that a trace records, which never includes the body.
  *
- * @param id what CMQ callers know it by in its queue
- * @param sentId what its sender knows it by, such as the JMSMessageID: copies and dead letters have the same; may be empty
- * @param produced when it came to its queue, or was due there, in milliseconds
- * @param traceParent the W3C trace context that its sender gave it; may be empty, and is not stored
+ * @param id the ID by which CMQ callers know the message in its queue
+ * @param sentId the ID by which its producer knows it, such as the JMSMessageID, which copies and dead letters
+ *     share; may be empty
+ * @param produced when it arrived in its queue or became due there, in milliseconds
+ * @param traceParent the W3C trace context that its producer set; may be empty, and is not stored
  */
 public record TracedMessage(long id, String sentId, long produced, String traceParent) {
     public TracedMessage {
@@ -15,12 +16,12 @@ public record TracedMessage(long id, String sentId, long produced, String traceP
         traceParent = TraceEvent.bounded(traceParent);
     }
 
-    /** Stands for all that were produced from then on. */
+    /** Returns a placeholder for all messages produced since the given time. */
     public static TracedMessage allSince(long produced) {
         return new TracedMessage(0, "", produced, "");
     }
 
-    /** Whether one of its ids is this. */
+    /** Returns whether either of the message's IDs equals the given one. */
     boolean isCalled(String name) {
         return name.equals(sentId) || name.equals(Long.toString(id));
     }

@@ -4,12 +4,17 @@ package io.quorummq.core.trace;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/** What the CMQ rules need of the broker's traces. */
+/** The interface that the CMQ rules require of the broker's message traces. */
 public interface Traces {
-    /** Completes within a bounded amount of work, be it with nothing but where to go on. */
+    /**
+     * Searches a trace with a limited amount of work. The result may contain no events and only a cursor for
+     * continuing.
+     */
     CompletionStage<TracePage> find(Destination destination, TraceQuery query);
 
-    /** Has traces name this credential for all that the work does or asks for on this thread. */
+    /**
+     * Runs the work and attributes the trace events that it causes or requests on this thread to the given credential.
+     */
     default <T> T onBehalfOf(String account, Supplier<T> work) {
         return work.get();
     }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** What became of messages, and how one asks for it. */
+/** Message trace events, their storage format and trace queries. */
 @NullMarked
 package io.quorummq.core.trace;
 

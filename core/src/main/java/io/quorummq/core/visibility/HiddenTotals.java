@@ -5,7 +5,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
-/** What the tables of all queues together keep back, and how many leases ran out in them. Thread-safe. */
+/** Totals of the hidden messages and the expired leases across the visibility tables of many queues. Thread-safe. */
 public final class HiddenTotals {
     private final AtomicLong leased = new AtomicLong();
     private final AtomicLong leasedBytes = new AtomicLong();
@@ -14,37 +14,37 @@ public final class HiddenTotals {
     private final LongAdder leasesExpired = new LongAdder();
     private final @Nullable HiddenTotals whole;
 
-    /** Of all queues. */
+    /** Creates the totals for all queues. */
     public HiddenTotals() {
         this(null);
     }
 
-    /** Of some of the queues that the whole counts. */
+    /** Creates the totals for a subset of queues. Every change is also applied to the given parent totals. */
     public HiddenTotals(@Nullable HiddenTotals whole) {
         this.whole = whole;
     }
 
-    /** How many messages of all queues are under a lease. */
+    /** Returns the number of leased messages. */
     public long leased() {
         return leased.get();
     }
 
-    /** How many bytes of memory those messages take. */
+    /** Returns the memory used by leased messages, in bytes. */
     public long leasedBytes() {
         return leasedBytes.get();
     }
 
-    /** How many messages of all queues are kept back on nobody's behalf. */
+    /** Returns the number of delayed messages, which are hidden but not owned by a receiver. */
     public long delayed() {
         return delayed.get();
     }
 
-    /** How many bytes of memory those messages take. */
+    /** Returns the memory used by delayed messages, in bytes. */
     public long delayedBytes() {
         return delayedBytes.get();
     }
 
-    /** How many leases ended because their time was over. */
+    /** Returns the number of leases that have expired. */
     public long leasesExpired() {
         return leasesExpired.sum();
     }

@@ -2,16 +2,16 @@
 package io.quorummq.core.visibility;
 
 /**
- * What is remembered of a message that was handed out: kept in the journal, so that neither a restart nor a failover
- * shortens a lease, doubles it or forgets a count. A lease that ran out stays behind for its count. Times are
- * milliseconds since the epoch.
+ * The delivery state of a message that has been received. It is stored in the journal, so that a restart or failover
+ * cannot shorten a lease, grant it twice or lose the receive count. An expired lease is kept for its count. Times are
+ * in milliseconds since the epoch.
  *
- * @param recordId the id of the journal record that holds this
- * @param paged whether the message lay on a page when it was handed out
- * @param handle the receipt handle, or {@link #NO_HANDLE} for a redelivery delay, which nobody owns
- * @param visibleAt from when on the message may be seen again
- * @param receiveCount how often the message was handed out
- * @param firstReceived when it was handed out for the first time
+ * @param recordId the ID of the journal record that holds this lease
+ * @param paged whether the message was paged when it was received
+ * @param handle the receipt handle, or {@link #NO_HANDLE} for a redelivery delay, which has no owner
+ * @param visibleAt when the message becomes visible again
+ * @param receiveCount how often the message has been received
+ * @param firstReceived when the message was first received
  */
 public record Lease(
         long recordId,
@@ -21,15 +21,15 @@ public record Lease(
         long visibleAt,
         int receiveCount,
         long firstReceived) {
-    /** In place of a handle where a message is hidden on nobody's behalf. */
+    /** The handle value of a message that is hidden but not owned by a receiver. */
     public static final long NO_HANDLE = -1;
 
-    /** Whether the message is hidden at this time. */
+    /** Returns whether the message is hidden at the given time. */
     public boolean hidesAt(long now) {
         return visibleAt > now;
     }
 
-    /** Whether a receiver holds the message at this time, and its handle deletes it. */
+    /** Returns whether a receiver owns the message at the given time and can delete it with its handle. */
     public boolean ownedAt(long now) {
         return handle != NO_HANDLE && hidesAt(now);
     }

@@ -13,20 +13,21 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The messages of one queue that may not be seen now, and what is remembered of those that were handed out before.
+ * Tracks the hidden messages of one queue and the leases of messages that were received before.
  *
- * <p>A lease that was loaded counts, and hides its message, before that is read from its page: it is <em>unread</em>.
- * Every operation but {@link #takeAll}, {@link #takeLater} and {@link #leases} costs O(log n) in the number of hidden messages; none scans.
- * Thread-safe: each method is atomic and calls nothing outside.
+ * <p>A lease that was loaded from the journal is counted, and hides its message, even before the message is read from
+ * its page. Such a lease is called <em>unread</em>. Every operation except {@link #takeAll}, {@link #takeLater} and
+ * {@link #leases} takes O(log n) time in the number of hidden messages and does not scan. Thread-safe: each method is
+ * atomic and makes no outside calls.
  *
- * @param <R> the queue's own reference to a message
+ * @param <R> the queue's own type of message reference
  */
 public final class VisibilityTable<R> {
     private final HiddenTotals totals;
     private final Map<Long, Entry<R>> entries = new HashMap<>();
     private final Map<Long, Entry<R>> byHandle = new HashMap<>();
     private final TreeSet<Entry<R>> hidden = new TreeSet<>();
-    /** Those of the hidden ones that nobody owns. */
+    /** The hidden entries that no receiver owns. */
     private final TreeSet<Entry<R>> delayed = new TreeSet<>();
 
     private long leased;
@@ -36,17 +37,17 @@ public final class VisibilityTable<R> {
     private boolean closed;
     private volatile boolean empty = true;
 
-    /** A table whose messages count in these totals as well. */
+    /** Creates a table whose messages are also counted in the given totals. */
     public VisibilityTable(HiddenTotals totals) {
         this.totals = totals;
     }
 
-    /** Whether nothing is hidden or remembered: the usual case, answered without a lock. */
+    /** Returns whether the table has no hidden messages and no leases. This is the usual case and needs no lock. */
     public boolean isEmpty() {
         return empty;
     }
 
-    /** Remembers a lease that was read from the journal; its message is still to come. */
+    /** Adds a lease that was read from the journal before its message is loaded. */
     public synchronized void load(Lease lease, long now) {
         var entry = entry(lease.messageId());
         if (entry.isHidden) {
@@ -59,10 +60,10 @@ public final class VisibilityTable<R> {
     }
 
     /**
-     * Keeps the message back if its lease or its schedule says so.
+     * Hides the message if its lease or its scheduled time requires it.
      *
-     * @param scheduledAt when the message is due by its own schedule, or 0
-     * @return whether the message is hidden now and was taken
+     * @param scheduledAt the message's own scheduled delivery time, or 0
+     * @return whether the message is now hidden and held by this table
      */
     public synchronized boolean hide(R message, long messageId, boolean paged, long bytes, long scheduledAt, long now) {
         var entry = entries.get(messageId);
@@ -87,7 +88,7 @@ public final class VisibilityTable<R> {
         return true;
     }
 
-    /** Hides the message under a new lease, which replaces what was remembered of it. */
+    /** Hides the message under a new lease, which replaces any previous one. */
     public synchronized void lease(R message, long bytes, Lease lease) {
         var entry = entry(lease.messageId());
         if (entry.isHidden) {
@@ -98,7 +99,7 @@ public final class VisibilityTable<R> {
         insert(entry, lease.visibleAt(), lease.handle() != Lease.NO_HANDLE);
     }
 
-    /** Remembers a new count or delay of a message that is not hidden. */
+    /** Records a new receive count or delay for a message that is not hidden. */
     public synchronized void remember(Lease lease) {
         var entry = entry(lease.messageId());
         if (entry.isHidden && entry.message == null) {
@@ -108,9 +109,10 @@ public final class VisibilityTable<R> {
     }
 
     /**
-     * The loaded lease of this handle, whose message has still to be read from its page; answered once, so that one
-     * caller alone deletes it. The message stays hidden, also beyond the lease's time, until it is forgotten or
-     * {@link #unclaim unclaimed}. Empty if the handle is not valid now.
+     * Claims the loaded lease with this handle if its message has not been read from its page yet. A lease is returned
+     * only once, so that only one caller deletes it. The message stays hidden, even after the lease expires, until it
+     * is removed from the table or {@link #unclaim unclaimed}. Returns an empty result if the handle is not currently
+     * valid.
      */
     public synchronized Optional<Lease> claimUnread(long handle, long now) {
         var entry = byHandle.get(handle);
@@ -122,13 +124,13 @@ public final class VisibilityTable<R> {
         return Optional.of(entry.lease);
     }
 
-    /** Takes the message of a claimed lease, if it was read meanwhile. */
+    /** Takes the message of a claimed lease if it has been read in the meantime. */
     public synchronized Optional<R> takeClaimed(long messageId) {
         var entry = entries.get(messageId);
         return entry == null || !entry.isClaimed ? Optional.empty() : Optional.ofNullable(entry.release());
     }
 
-    /** Puts a claimed message back under its lease: it could not be deleted. */
+    /** Restores the lease of a claimed message that could not be deleted. */
     public synchronized void unclaim(long messageId) {
         var entry = entries.get(messageId);
         if (entry != null && entry.isClaimed && entry.lease != null) {
@@ -137,7 +139,10 @@ public final class VisibilityTable<R> {
         }
     }
 
-    /** Takes the message that this handle owns, so that nothing else can; empty if the handle is not valid now. */
+    /**
+     * Takes the message that this handle owns, so that no other caller can. Returns an empty result if the handle is
+     * not currently valid.
+     */
     public synchronized Optional<R> take(long handle, long now) {
         var entry = byHandle.get(handle);
         if (entry == null || entry.message == null || entry.until <= now) {
@@ -146,7 +151,7 @@ public final class VisibilityTable<R> {
         return Optional.ofNullable(remove(entry));
     }
 
-    /** Takes the hidden message of this id, whatever its time. */
+    /** Takes the hidden message with this ID, regardless of when it is due. */
     public synchronized Optional<R> takeMessage(long messageId) {
         var entry = entries.get(messageId);
         return entry == null || !entry.isHidden || entry.message == null
@@ -154,7 +159,7 @@ public final class VisibilityTable<R> {
                 : Optional.ofNullable(remove(entry));
     }
 
-    /** Takes the messages that may be seen from now on, in the order in which their time came, but no more than that. */
+    /** Takes the messages that are due, in order of due time, up to the given maximum. */
     public synchronized List<R> due(long now, int messagesMax) {
         var due = new ArrayList<R>();
         while (due.size() < messagesMax && !hidden.isEmpty() && hidden.first().until <= now) {
@@ -170,12 +175,12 @@ public final class VisibilityTable<R> {
         return due;
     }
 
-    /** When the next hidden message may be seen. */
+    /** Returns when the next hidden message becomes visible. */
     public synchronized OptionalLong nextDue() {
         return hidden.isEmpty() ? OptionalLong.empty() : OptionalLong.of(hidden.first().until);
     }
 
-    /** Takes every hidden message that fits, whatever its time. */
+    /** Takes every hidden message that matches, regardless of when it is due. */
     public synchronized List<R> takeAll(Predicate<R> fits) {
         var taken = new ArrayList<R>();
         for (var entry : List.copyOf(hidden)) {
@@ -189,8 +194,8 @@ public final class VisibilityTable<R> {
     }
 
     /**
-     * Takes messages that may be seen after this time only, the last ones first; none that was ever handed out. Costs more the more
-     * there are that do not fit.
+     * Takes matching messages that become visible only after the given time, latest first, excluding any that have ever
+     * been received. The cost grows with the number of messages that do not match.
      */
     public synchronized List<R> takeLater(long time, Predicate<R> fits, int most) {
         var later = new ArrayList<Entry<R>>();
@@ -205,20 +210,20 @@ public final class VisibilityTable<R> {
         return later.stream().flatMap(entry -> Stream.ofNullable(remove(entry))).toList();
     }
 
-    /** Whether a message is kept back, be it here or, not yet read, on its page. */
+    /** Returns whether a message is hidden, either in this table or still unread on its page. */
     public synchronized boolean hides(long messageId, long now) {
         var entry = entries.get(messageId);
         return entry != null
                 && (entry.message != null || entry.isClaimed || (entry.lease != null && entry.lease.hidesAt(now)));
     }
 
-    /** What is remembered of a message. */
+    /** Returns the current or expired lease of a message. */
     public synchronized Optional<Lease> lease(long messageId) {
         var entry = entries.get(messageId);
         return entry == null ? Optional.empty() : Optional.ofNullable(entry.lease);
     }
 
-    /** Every lease that is remembered; for the clean-up after loading. */
+    /** Returns all current and expired leases, for the cleanup after loading. */
     public synchronized List<Lease> leases() {
         return entries.values().stream()
                 .map(entry -> entry.lease)
@@ -226,7 +231,7 @@ public final class VisibilityTable<R> {
                 .toList();
     }
 
-    /** Forgets a message that is gone. */
+    /** Removes the entry of a deleted message. */
     public synchronized void forget(long messageId) {
         var entry = entries.remove(messageId);
         if (entry != null && entry.isHidden) {
@@ -235,7 +240,7 @@ public final class VisibilityTable<R> {
         empty = entries.isEmpty();
     }
 
-    /** Forgets everything, and counts nothing any more: the queue is gone. */
+    /** Removes all entries and stops contributing to the totals, because the queue has been deleted. */
     public synchronized void close() {
         closed = true;
         totals.addLeased(-leased, -leasedBytes);
@@ -251,27 +256,29 @@ public final class VisibilityTable<R> {
         empty = true;
     }
 
-    /** How many messages are hidden because a receiver owns them. */
+    /** Returns the number of messages that are hidden because a receiver owns them. */
     public synchronized long leased() {
         return leased;
     }
 
-    /** How many bytes of memory those messages take; one that is still on its page takes none. */
+    /**
+     * Returns the memory used by leased messages, in bytes. A message that has not been read from its page uses none.
+     */
     public synchronized long leasedBytes() {
         return leasedBytes;
     }
 
-    /** How many messages are hidden on nobody's behalf. */
+    /** Returns the number of delayed messages, which are hidden but not owned by a receiver. */
     public synchronized long delayed() {
         return delayed.size();
     }
 
-    /** When the first of them may be seen. */
+    /** Returns when the first delayed message becomes visible. */
     public synchronized OptionalLong nextDelayed() {
         return delayed.isEmpty() ? OptionalLong.empty() : OptionalLong.of(delayed.first().until);
     }
 
-    /** The first of them that are in memory, in the order of their time, up to so many. */
+    /** Returns the first delayed messages that are in memory, in order of due time, up to the given maximum. */
     public synchronized List<R> firstDelayed(int most) {
         return delayed.stream()
                 .flatMap(entry -> Stream.ofNullable(entry.message))
@@ -279,7 +286,7 @@ public final class VisibilityTable<R> {
                 .toList();
     }
 
-    /** How many of the hidden messages lie on no page. */
+    /** Returns how many of the hidden messages are not paged. */
     public synchronized long unpaged() {
         return unpaged;
     }
@@ -303,7 +310,7 @@ public final class VisibilityTable<R> {
         count(entry, 1);
     }
 
-    /** The message, if it was read, is the caller's. */
+    /** Unhides the entry and hands its message to the caller. Returns null if the message has not been read. */
     private @Nullable R remove(Entry<R> entry) {
         reveal(entry);
         if (entry.lease == null) {

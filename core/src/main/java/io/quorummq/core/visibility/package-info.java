@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** Whether a message may be seen now: leases, delays and receive counts of one queue, by the cluster's clock. */
+/** Tracks the visibility of a queue's messages on the cluster clock: leases, delays and receive counts. */
 @NullMarked
 package io.quorummq.core.visibility;
 

@@ -9,7 +9,7 @@ import org.apache.qpid.protonj2.client.DeliveryState;
 import org.apache.qpid.protonj2.client.Message;
 import org.apache.qpid.protonj2.client.exceptions.ClientException;
 
-/** An AMQP client that knows nothing of JMS: no header, no annotation that a JMS client would add. */
+/** A plain AMQP client that adds none of the headers or annotations that a JMS client would. */
 final class AmqpClient implements AutoCloseable {
     private final Client client = Client.create();
     private final Connection connection;
@@ -29,7 +29,7 @@ final class AmqpClient implements AutoCloseable {
         return connection;
     }
 
-    /** The receiver's answer to this message. */
+    /** Sends a message and returns the delivery state with which the broker settled it. */
     DeliveryState send(String address, Message<?> message) throws Exception {
         try (var sender = connection.openSender(address)) {
             var tracker = sender.send(message);

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** AMQP clients that are no JMS clients: what is accepted is kept, and what is refused says why. */
+/** Tests AMQP clients that do not use JMS: accepted messages are durable, and rejections state a reason. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class AmqpClientTest {
     private TestEngine engine;
@@ -146,7 +146,10 @@ class AmqpClientTest {
         return Message.create("later").annotation("x-opt-delivery-delay", 60_000);
     }
 
-    /** The condition itself is in what Qpid JMS throws, see {@link QueueRulesTest}; this client keeps it to itself. */
+    /**
+     * Asserts only that the message is rejected, because this client does not expose the error condition.
+     * {@link QueueRulesTest} checks the condition through Qpid JMS.
+     */
     private void assertRefused(String address, Message<?> message) throws Exception {
         assertThat(client.send(address, message).getType()).isEqualTo(DeliveryState.Type.REJECTED);
     }

@@ -19,7 +19,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A drain ends when the credit is used up or the queue has nothing more (AMQP 1.0, 2.6.7), not before. */
+/**
+ * Tests that an AMQP drain ends only when the credit is used up or the queue has no more messages (AMQP 1.0, 2.6.7).
+ */
 @Timeout(120)
 class AmqpDrainTest {
     private static final String QUEUE = "drained";
@@ -61,7 +63,7 @@ class AmqpDrainTest {
         }
     }
 
-    /** Qpid JMS drains to learn that there is nothing. */
+    /** Qpid JMS uses a drain to find out that no message is available. */
     @Test
     void messagesForOthersDoNotKeepADrainFromEnding(@TempDir Path home) throws Exception {
         try (var engine = TestEngine.in(home);
@@ -76,7 +78,10 @@ class AmqpDrainTest {
         }
     }
 
-    /** As where many messages for others arrive, or are given back: there is always one that this consumer could be asked to take. */
+    /**
+     * Simulates a steady stream of new or released messages for other consumers, so that there is always a message to
+     * offer to this consumer.
+     */
     @Test
     void aQueueThatNeverRunsOutOfMessagesForOthersDoesNotKeepADrainFromEnding(@TempDir Path home) throws Exception {
         try (var engine = TestEngine.in(home);
@@ -117,7 +122,7 @@ class AmqpDrainTest {
     private static void send(AmqpClient client, List<Integer> lengths) throws Exception {
         try (var sender = client.connection().openSender(QUEUE)) {
             for (var length : lengths) {
-                // with a header: Artemis' assertions do not know large messages that begin with their body
+                // Send a header, because Artemis' assertions fail on large messages that begin with their body.
                 sender.send(Message.create("x".repeat(length)).durable(true)).awaitAccepted();
             }
         }
@@ -130,7 +135,7 @@ class AmqpDrainTest {
         return receiver;
     }
 
-    /** The lengths of what has come when the drain has ended. */
+    /** Drains the link and returns the lengths of the messages received by the time the drain has ended. */
     private static List<Integer> drain(Receiver receiver, int credit) throws Exception {
         receiver.addCredit(credit);
         receiver.drain().get(30, TimeUnit.SECONDS);

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What an AMQP client leaves undecided is undone when its session ends (AMQP 1.0, 4.2). */
+/** Tests that an AMQP client's open transaction is rolled back when its session ends (AMQP 1.0, 4.2). */
 @Timeout(60)
 class AmqpTransactionTest {
     @Test

@@ -16,7 +16,7 @@ import org.apache.activemq.artemis.core.settings.impl.DiskFullMessagePolicy;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The file of an Artemis instance is used as it is. */
+/** Tests that the broker.xml of an Artemis instance can be used unchanged. */
 final class ArtemisFileTest {
     private static final Path FILE = Path.of("src", "test", "resources", "artemis-instance", "broker.xml");
 
@@ -76,7 +76,7 @@ final class ArtemisFileTest {
                 .isEqualTo(DiskFullMessagePolicy.FAIL);
     }
 
-    /** Below our own mark the node takes no part, whatever the file says. */
+    /** A node stops participating below QuorumMQ's own free-space threshold, regardless of the file's setting. */
     @Test
     void aShareOfTheDiskThatTheFileNamesCounts() throws IOException {
         var all = read("<max-disk-usage>90", "<max-disk-usage>80");

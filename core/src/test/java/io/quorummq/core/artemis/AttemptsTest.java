@@ -35,7 +35,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** An attempt is what an application was given, and not what was fetched ahead for it. */
+/** Tests that only deliveries to the application count as delivery attempts, and that prefetching does not. */
 @Tag("slow")
 @Execution(ExecutionMode.CONCURRENT)
 class AttemptsTest {
@@ -46,7 +46,7 @@ class AttemptsTest {
     @TempDir
     Path home;
 
-    /** Where the messages are while they wait. */
+    /** Where the messages are stored while they wait. */
     enum Place {
         MEMORY,
         PAGES,
@@ -57,9 +57,12 @@ class AttemptsTest {
         }
     }
 
-    /** A client that works on one message until it is killed. */
+    /** A client that processes one message until it is killed. */
     private record Client(Protocol protocol, int mode) {
-        /** Each way to acknowledge for messages in memory; the two that differ most for others. */
+        /**
+         * Returns clients with every acknowledgment mode for in-memory messages, and with only the two most different
+         * modes otherwise.
+         */
         static List<Client> all(Place place) {
             var modes = new ArrayList<>(List.of(Session.AUTO_ACKNOWLEDGE, Session.SESSION_TRANSACTED));
             if (place == Place.MEMORY) {
@@ -86,7 +89,11 @@ class AttemptsTest {
             return factory.createConnection(credential.secretId(), credential.secretKey());
         }
 
-        /** @return what it died of */
+        /**
+         * Consumes until the first message is delivered, and then cuts the connection.
+         *
+         * @return the name of the message that was being processed
+         */
         String workUntilKilled(TestEngine engine) throws Exception {
             var gate = gate(engine, queue());
             var given = new CompletableFuture<Message>();
@@ -126,7 +133,7 @@ class AttemptsTest {
         try {
             connection.close();
         } catch (JMSException expected) {
-            // it has nobody to say goodbye to
+            // The connection is already broken, so it cannot be closed cleanly.
         }
     }
 
@@ -140,7 +147,7 @@ class AttemptsTest {
         return engine;
     }
 
-    /** A queue that gives messages up after so many attempts. */
+    /** Creates and fills a queue that dead-letters messages after the given number of attempts. */
     private static void fill(TestEngine engine, String queue, int attempts, Place place, String... first)
             throws Exception {
         engine.create(queue, Attributes.deadLetters(new DeadLetterPolicy.ByReceiveCount(DEAD, attempts)));
@@ -282,7 +289,7 @@ class AttemptsTest {
             var gate = gate(engine, client.queue());
             Connection connection;
             try (var proxy = new TcpProxy(engine.port())) {
-                // else the core client tells of its acknowledgements when it commits
+                // Otherwise the core client sends its acknowledgments only on commit.
                 connection = client.connect(proxy.port(), protocol == Protocol.CORE ? "?transactionBatchSize=0" : "");
                 var session = connection.createSession(true, client.mode());
                 var consumer = session.createConsumer(session.createQueue(client.queue()));
@@ -294,7 +301,8 @@ class AttemptsTest {
             await().until(() -> gate.getConsumerCount() == 0 && gate.getDeliveringCount() == 0);
             closeBroken(connection);
 
-            // Qpid JMS accepts a message before it hands it out, so that it cannot have given the next one to anybody
+            // Qpid JMS accepts a message before delivering it to the application, so it cannot have delivered the next
+            // one.
             assertThat(engine.receiveFrom(client.queue(), 16, Duration.ofSeconds(5)))
                     .extracting(delivery -> delivery.body() + (delivery.receiveCount() - 1))
                     .containsExactly("a1", "b1", protocol == Protocol.CORE ? "c1" : "c0", "d0", "e0");
@@ -321,7 +329,10 @@ class AttemptsTest {
         }
     }
 
-    /** AMQP 1.0, 3.5.3: what a receiver leaves unsettled has the outcome that it named when it attached. */
+    /**
+     * According to AMQP 1.0, 3.5.3, deliveries that a receiver leaves unsettled get the default outcome that it
+     * specified when it attached.
+     */
     @Test
     void anAmqpReceiverThatOnlyReleasesWhatItLeavesSpendsNoAttempt() throws Exception {
         try (var engine = engine(Place.MEMORY)) {

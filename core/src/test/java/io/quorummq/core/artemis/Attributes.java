@@ -7,7 +7,9 @@ import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** CMQ's default attributes but for one, which may be smaller than CMQ's callers can make it. */
+/**
+ * Creates queue attributes that differ from CMQ's defaults in one value, which may be lower than the CMQ API allows.
+ */
 final class Attributes {
     private static final QueueAttributes STANDARD = QueueAttributes.DEFAULT;
 
@@ -17,7 +19,7 @@ final class Attributes {
         return of(STANDARD.maxMessages(), timeout, STANDARD.maxMessageBytes(), STANDARD.retention(), null);
     }
 
-    /** What was consumed is kept for as long. */
+    /** Returns attributes that retain consumed messages for the given time. */
     static QueueAttributes rewind(Duration time) {
         return new QueueAttributes(
                 STANDARD.maxMessages(),
@@ -49,7 +51,7 @@ final class Attributes {
         return of(STANDARD.maxMessages(), STANDARD.visibilityTimeout(), STANDARD.maxMessageBytes(), retention, null);
     }
 
-    /** With bodies of up to 2 MiB. */
+    /** Returns attributes with the given dead-letter policy and bodies of up to 2 MiB. */
     static QueueAttributes deadLetters(DeadLetterPolicy policy) {
         return of(STANDARD.maxMessages(), STANDARD.visibilityTimeout(), 2 << 20, STANDARD.retention(), policy);
     }

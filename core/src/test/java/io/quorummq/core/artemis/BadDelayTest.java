@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What cannot be obeyed as a delay is refused, and nothing of it is delivered at once. */
+/** Tests that a message with an invalid delay is rejected rather than delivered immediately. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class BadDelayTest {
     private static final String QUEUE = "delays";
@@ -50,7 +50,7 @@ final class BadDelayTest {
         engine.close();
     }
 
-    @SuppressWarnings("JavaUtilDate") // what an AMQP timestamp is to this client
+    @SuppressWarnings("JavaUtilDate") // This client represents an AMQP timestamp as a Date.
     private static Stream<Arguments> badAnnotations() {
         return Stream.of(
                 Arguments.of("x-opt-delivery-delay", -1L),

@@ -17,7 +17,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A body that is too large for a reader is not read for it: the node stays, the message too, and the next one comes. */
+/**
+ * Tests that a body that is too large for a consumer is not loaded for it. The node keeps running, the message is
+ * retained, and the next message is delivered.
+ */
 final class BodySizeTest {
     private static final int TOO_LARGE = (16 << 20) + 1;
     private static final String QUEUE = "uploads";
@@ -76,7 +79,7 @@ final class BodySizeTest {
         }
     }
 
-    /** As a client that compresses sends it. */
+    /** Creates a message that declares a huge uncompressed size, in the format that a compressing client uses. */
     private static Message saysThatItIsLarge(Session session) throws JMSException {
         var message = session.createTextMessage("x".repeat(100));
         message.setBooleanProperty("_AMQ_LARGE_COMPRESSED", true);

@@ -12,7 +12,7 @@ import org.apache.qpid.jms.JmsConnectionFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Who browses a queue sees all that waits in it, however slowly the client takes it. */
+/** Tests that a queue browser sees all waiting messages, however slowly the client reads them. */
 final class BrowsingTest {
     private static final int MESSAGES = 500;
     private static final int BROWSES = 5;
@@ -26,7 +26,7 @@ final class BrowsingTest {
             engine.create();
             engine.send(IntStream.range(0, MESSAGES).mapToObj(n -> "body " + n).toArray(String[]::new));
 
-            // often out of credit
+            // The small windows make the browsers run out of credit often.
             assertThat(browsed(new ActiveMQConnectionFactory(
                             "tcp://127.0.0.1:" + engine.port() + "?consumerWindowSize=5000")))
                     .containsOnly(MESSAGES);

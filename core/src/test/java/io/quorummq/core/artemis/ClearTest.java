@@ -31,7 +31,10 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Clearing a queue deletes what it holds in every state, also what a consumer has received and not given back yet. */
+/**
+ * Tests that clearing a queue deletes its messages in every state, including those that a consumer has received and not
+ * yet released.
+ */
 @Tag("slow")
 @Execution(ExecutionMode.CONCURRENT)
 class ClearTest {
@@ -52,7 +55,10 @@ class ClearTest {
         return protocol == Protocol.CORE ? engine.core() : engine.amqp();
     }
 
-    /** One message acknowledged in an open transaction, one received, three fetched ahead, one of them large. */
+    /**
+     * Returns a consumer with one message acknowledged in an open transaction, one received, and three prefetched, of
+     * which one is large.
+     */
     private static MessageConsumer fetched(TestEngine engine, Session session) throws JMSException {
         engine.create();
         engine.send("acknowledged", "received", "ahead", "x".repeat(LARGE), "last");
@@ -73,7 +79,7 @@ class ClearTest {
         assertThat(engine.gate().getDeliveringCount()).isZero();
     }
 
-    /** Nothing is left, and the queue works. */
+    /** Asserts that the queue is empty and still works. */
     private static void assertCleared(TestEngine engine) {
         assertThat(engine.receive(16, SOON)).isEmpty();
         engine.send("next");
@@ -135,7 +141,7 @@ class ClearTest {
             session.rollback();
             engine.send("new");
 
-            // what was fetched ahead may come once more, but what was given back does not
+            // A prefetched message may still be delivered once, but a rolled-back one is not redelivered.
             var next = text(consumer);
             assertThat(next.equals("last") ? text(consumer) : next).isEqualTo("new");
             session.rollback();

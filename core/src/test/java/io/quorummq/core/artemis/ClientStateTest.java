@@ -32,7 +32,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The state that the broker keeps for clients stays within the memory budget, however many names and ids they use. */
+/**
+ * Tests that the state that the broker keeps for clients stays within the memory budget, however many names and ids
+ * they use.
+ */
 final class ClientStateTest {
     private static final Duration WAIT = Duration.ofSeconds(30);
     private static final MemoryBudget BUDGET = new MemoryBudget(32 << 20);
@@ -73,7 +76,7 @@ final class ClientStateTest {
                 .size();
     }
 
-    /** Each id takes 4,000 bytes. */
+    /** Sends messages with duplicate ids that take 4,000 bytes each. */
     private static void sendWithIds(String queue, int from, int to) throws JMSException {
         try (var connection = engine.core();
                 var session = connection.createSession(Session.SESSION_TRANSACTED)) {
@@ -138,7 +141,8 @@ final class ClientStateTest {
         try (var connection = engine.core();
                 var session = (ActiveMQSession) connection.createSession()) {
             for (var i = 0; i < 1_000; i++) {
-                session.getCoreSession().createProducer("missing." + i).close(); // requests credit
+                // This requests credit for the address.
+                session.getCoreSession().createProducer("missing." + i).close();
             }
             session.getCoreSession().addressQuery(SimpleString.of("missing.last"));
         }

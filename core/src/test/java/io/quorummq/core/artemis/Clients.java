@@ -12,14 +12,17 @@ import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Map;
 
-/** A client for each protocol, made with the library that its users have; all share the same queues. */
+/**
+ * One test client for each protocol, built with the library that real users would use. All of them share the same
+ * queues.
+ */
 final class Clients implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
     private final TestEngine engine;
     private final Map<Protocol, Connection> connections = new EnumMap<>(Protocol.class);
 
-    /** What a client speaks: CMQ, or JMS over the core protocol or AMQP. */
+    /** The protocol of a test client: CMQ, or JMS over the core protocol or AMQP. */
     enum Protocol {
         CMQ,
         CORE,
@@ -48,7 +51,7 @@ final class Clients implements AutoCloseable {
         return connection;
     }
 
-    /** Sends a text; a CMQ queue has to exist. */
+    /** Sends a text message. For CMQ, the queue must already exist. */
     void send(Protocol protocol, String queue, String text) throws JMSException {
         if (protocol == Protocol.CMQ) {
             engine.sendTo(queue, text, Duration.ZERO);
@@ -57,7 +60,7 @@ final class Clients implements AutoCloseable {
         }
     }
 
-    /** Sends what a JMS session makes. */
+    /** Sends a message that is created from a JMS session. */
     Message send(Protocol protocol, String queue, Making making) throws JMSException {
         return send(protocol, queue, making, producer -> {});
     }
@@ -72,7 +75,7 @@ final class Clients implements AutoCloseable {
         }
     }
 
-    /** Receives and deletes one text. */
+    /** Receives and deletes one text message. */
     String receive(Protocol protocol, String queue) throws JMSException {
         return protocol == Protocol.CMQ
                 ? receiveCmq(queue).body()
@@ -99,7 +102,7 @@ final class Clients implements AutoCloseable {
         }
     }
 
-    /** Whether a JMS consumer sees nothing within a moment. */
+    /** Returns whether a JMS consumer receives nothing within a short wait. */
     boolean isEmpty(Protocol protocol, String queue) throws JMSException {
         try (var session = session(protocol);
                 var consumer = session.createConsumer(session.createQueue(queue))) {
@@ -114,13 +117,13 @@ final class Clients implements AutoCloseable {
         }
     }
 
-    /** Makes a message of this session's provider. */
+    /** Creates a message with the given session's JMS provider. */
     @FunctionalInterface
     interface Making {
         Message make(Session session) throws JMSException;
     }
 
-    /** Sets what a producer sends with. */
+    /** Configures a producer before it sends. */
     @FunctionalInterface
     interface Setting {
         void set(MessageProducer producer) throws JMSException;

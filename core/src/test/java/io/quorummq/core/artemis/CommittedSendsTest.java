@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Nobody is told that a message is stored which went to a queue that was deleted meanwhile. */
+/** Tests that a send is never confirmed if its queue was deleted before the commit. */
 class CommittedSendsTest {
     private static final Duration SOON = Duration.ofMillis(300);
     private static final Duration PATIENCE = Duration.ofSeconds(20);
@@ -40,7 +40,10 @@ class CommittedSendsTest {
         now(engine.broker().delete(engine.orders()));
     }
 
-    /** Clients do not wait for the answer to what they send in a transaction. */
+    /**
+     * Waits until the broker has routed the message, because clients do not wait for a response to a transactional
+     * send.
+     */
     private static void awaitSent(TestEngine engine) {
         await().atMost(PATIENCE)
                 .until(() -> engine.engine()

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Whatever is wrong with a {@code broker.xml} is named with file and line. */
+/** Tests that every error in a {@code broker.xml} is reported with its file and line. */
 final class ConfigurationCheckTest {
     private static final Path ARTEMIS = Path.of("src", "test", "resources", "artemis-instance", "broker.xml");
     private static final String INCLUDE = "</addresses><xi:include href=\"%s\"%s/>";
@@ -169,7 +169,7 @@ final class ConfigurationCheckTest {
         assertThat(faults()).isEmpty();
     }
 
-    /** A file is read once, and an edit that nobody has checked harms no later leader. */
+    /** The file is read only once, so that an unchecked edit cannot break a later leader. */
     @Test
     void whatWasReadStaysWhateverTheFileSaysLater() throws IOException {
         Files.writeString(file, text);
@@ -180,7 +180,7 @@ final class ConfigurationCheckTest {
         assertThat(read.again().acceptors()).isEqualTo(read.acceptors());
     }
 
-    /** The parser cuts a text at entities, and where its buffer ends. */
+    /** The XML parser splits text at entities and at the end of its buffer. */
     @Test
     void anAcceptorIsReadToItsEnd() throws IOException {
         change("protocols=MQTT;", "long=" + "x".repeat(20_000) + "&amp;protocols=MQTT&amp;");

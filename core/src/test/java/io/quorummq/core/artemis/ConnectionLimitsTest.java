@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The limits on connections, and on the sessions, links and temporary queues that they hold. */
+/** Tests the limits on connections and on the sessions, links and temporary queues that they hold. */
 @Timeout(60)
 final class ConnectionLimitsTest {
     private static final String ID = TestEngine.CREDENTIAL.secretId();
@@ -162,7 +162,7 @@ final class ConnectionLimitsTest {
         try (var engine = TestEngine.with(home, "", settings, clock)) {
             for (var i = 0; i < 30; i++) {
                 sockets.add(socket(engine));
-                if (i == 0) { // several threads register the sockets, in any order
+                if (i == 0) { // Wait for the first socket, because several threads register sockets in any order.
                     await().until(() -> engine.used(Limit.UNAUTHENTICATED_CONNECTIONS) == 1);
                 } else if (i % 2 == 1) {
                     sockets.get(i).getOutputStream().write("AMQP\3\1\0\0".getBytes(ISO_8859_1));
@@ -211,7 +211,7 @@ final class ConnectionLimitsTest {
         return socket;
     }
 
-    /** Returns all that the broker sends until it closes the connection. */
+    /** Sends the request and returns everything that the broker sends until it closes the connection. */
     private static String exchange(TestEngine engine, String request) throws IOException {
         try (var socket = socket(engine)) {
             socket.getOutputStream().write(request.getBytes(ISO_8859_1));

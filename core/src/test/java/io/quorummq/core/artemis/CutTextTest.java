@@ -20,7 +20,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A text that was cut in the middle of an emoji ends with half a character: it is delivered all the same, by every protocol. */
+/**
+ * Tests that text with an unpaired surrogate, such as text truncated in the middle of an emoji, is delivered over every
+ * protocol.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class CutTextTest {
     private static final String EMOJI = "\ud83d\ude07";
@@ -47,7 +50,10 @@ class CutTextTest {
         engine.close();
     }
 
-    /** The same where it is whole; libraries differ in what they put for half a character. */
+    /**
+     * Normalizes unpaired surrogates and their replacements, because libraries differ in which character they
+     * substitute.
+     */
     private static String readable(String text) {
         return text.replaceAll("[?\ufffd\\p{Cs}]", "_");
     }

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Whoever reads a dead letter sees which queue gave it up, and why. */
+/** Tests that consumers of a dead letter can see its source queue and the reason why it was dead-lettered. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class DeadLetterOriginTest {
     private TestEngine engine;

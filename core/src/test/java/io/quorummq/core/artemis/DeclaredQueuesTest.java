@@ -22,7 +22,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** What {@code broker.xml} declares as another kind of queue than it is keeps its messages within reach. */
+/**
+ * Tests that a queue's messages remain accessible when {@code broker.xml} declares it with a different routing type.
+ */
 @Isolated("reads a log that others write to")
 class DeclaredQueuesTest {
     private final List<String> lines = new CopyOnWriteArrayList<>();

@@ -36,7 +36,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Wherever a crash interrupts the way of a delayed message, it comes once, and not before its time. */
+/** Tests that a delayed message is delivered exactly once and never early, regardless of when a crash occurs. */
 @Tag("slow")
 @Execution(ExecutionMode.CONCURRENT)
 final class DelayCrashTest {
@@ -53,11 +53,11 @@ final class DelayCrashTest {
     @TempDir
     Path crashed;
 
-    /** How far the transaction that moves messages had come. */
+    /** How far the transaction that moves the messages has progressed at the time of the crash. */
     enum Point {
-        /** The copies are on their pages or in the journal, and so are the acknowledgements; nothing is committed. */
+        /** The copies and the acknowledgements have been written to pages or the journal, but nothing is committed. */
         BEFORE_COMMIT,
-        /** It is committed; the pages that the messages came from are still there. */
+        /** The transaction is committed, but the source pages have not been deleted yet. */
         BEFORE_PAGES_ARE_DELETED
     }
 
@@ -183,7 +183,9 @@ final class DelayCrashTest {
         }
     }
 
-    /** Leaves in {@link #crashed} what is there when the first move that this sets off has come so far. */
+    /**
+     * Runs the trigger, and copies the files to {@link #crashed} when the first resulting move reaches the given point.
+     */
     private void crashAt(Point point, TestEngine engine, Runnable trigger) {
         var crash = new Crash(engine);
         var server = engine.engine().server();
@@ -201,7 +203,7 @@ final class DelayCrashTest {
         crash.await();
     }
 
-    /** Comes once. */
+    /** Simulates a single crash by copying the engine's files. */
     private final class Crash {
         private final TestEngine engine;
         private final AtomicBoolean happened = new AtomicBoolean();
@@ -242,7 +244,10 @@ final class DelayCrashTest {
             }
         }
 
-        /** Some storages count what is on its page as pending until the transaction ends, which waits for this. */
+        /**
+         * Waits briefly for pending page writes. Some storage implementations report them as pending until the
+         * transaction ends, and the transaction is blocked by this call.
+         */
         private void awaitPages() {
             try {
                 Awaitility.await().atMost(Duration.ofMillis(500)).until(() -> !hasPagesToWrite());

@@ -21,15 +21,18 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A delayed message takes its place behind what waits when it is due, keeps it, and moves nobody else. */
+/**
+ * Tests that a delayed message joins the end of its queue when it becomes due, keeps that position, and does not
+ * reorder other messages.
+ */
 @Tag("slow")
 @Execution(ExecutionMode.CONCURRENT)
 final class DelayOrderTest {
     private static final String ORDERS = "orders";
     private static final Duration PATIENCE = Duration.ofSeconds(15);
-    /** Waits in memory. */
+    /** A delay that is short enough for the message to be held in memory. */
     private static final Duration SOON = Duration.ofSeconds(60);
-    /** Waits in a bucket. */
+    /** A delay that is long enough for the message to be held in a bucket. */
     private static final Duration LATER = Duration.ofMinutes(10);
 
     private final SettableClock clock = new SettableClock();
@@ -43,7 +46,7 @@ final class DelayOrderTest {
         return engine;
     }
 
-    /** What happens between the time at which a message is due and its reception. */
+    /** An event that occurs after a message becomes due and before it is received. */
     private enum Meanwhile {
         NOTHING {
             @Override

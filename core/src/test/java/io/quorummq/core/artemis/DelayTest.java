@@ -33,7 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Messages that are due in minutes or months, whatever protocol they come by. */
+/** Tests delivery delays from minutes to months for all protocols. */
 @Tag("slow")
 @Execution(ExecutionMode.CONCURRENT)
 final class DelayTest {
@@ -41,7 +41,7 @@ final class DelayTest {
     private static final Duration DAY = Duration.ofDays(1);
     private static final String ORDERS = "orders";
 
-    /** Large bodies, and leases that outlast what the clock is put forward by. */
+    /** Attributes that allow large bodies and have leases that outlast the clock advances in these tests. */
     private static final QueueAttributes ATTRIBUTES = new QueueAttributes(
             QueueAttributes.DEFAULT.maxMessages(),
             Duration.ZERO,
@@ -389,7 +389,7 @@ final class DelayTest {
         }
     }
 
-    /** As an engine without buckets leaves them. */
+    /** Simulates the state that a version without buckets leaves behind. */
     @Test
     void whatIsLoadedIntoMemoryAndDueMuchLaterGoesToBuckets() {
         clock.advance(DAY);
@@ -430,7 +430,7 @@ final class DelayTest {
         }
     }
 
-    /** Receives and deletes until so many bodies have come, and what comes with the last of them. */
+    /** Receives and deletes messages until at least the given number has arrived, and returns all of their bodies. */
     private static List<String> receive(TestEngine engine, int atLeast) {
         List<String> bodies = new ArrayList<>();
         await().atMost(PATIENCE.multipliedBy(2)).until(() -> {

@@ -29,7 +29,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** What goes on around a delayed message while it is read, moved or stuck harms neither it nor its neighbours. */
+/**
+ * Tests that concurrent events and failures do not harm a delayed message, or other messages, while it is being read,
+ * moved or blocked.
+ */
 @Tag("slow")
 @Execution(ExecutionMode.CONCURRENT)
 final class DelayTroubleTest {
@@ -38,7 +41,7 @@ final class DelayTroubleTest {
     private static final String ORDERS = "orders";
     private static final String OTHER = "other";
 
-    /** A queue that holds more than this takes nothing, and says so. */
+    /** Address settings under which a queue rejects messages with an error once it holds 20,000 bytes. */
     private static final String SMALL =
             "<address-full-policy>FAIL</address-full-policy><max-size-bytes>20000</max-size-bytes>";
 
@@ -61,7 +64,7 @@ final class DelayTroubleTest {
             engine.sendTo(ORDERS, "kept", DAY.plusMinutes(7));
             clock.advance(DAY.minusSeconds(15));
             awaitCoarseBucketsEmpty(engine);
-            lookForAWhile(engine); // by now it has been read into memory
+            lookForAWhile(engine); // The message has now been read into memory.
 
             TestEngine.now(engine.broker().clear(engine.find(OTHER)));
             clock.advance(Duration.ofMinutes(1));
@@ -242,7 +245,7 @@ final class DelayTroubleTest {
         }
     }
 
-    /** As much of OTHER as it takes; answers how many messages that are. */
+    /** Fills the {@code OTHER} queue until it rejects a send, and returns the number of messages sent. */
     private static int fill(TestEngine engine) {
         var body = "x".repeat(4000);
         var sent = new int[1];
@@ -267,12 +270,12 @@ final class DelayTroubleTest {
                         .allMatch(bucket -> bucket.getMessageCount() == 0));
     }
 
-    /** Long enough for the delay scheduler to look at its buckets. */
+    /** Waits long enough for the delay scheduler to check its buckets. */
     private static void lookForAWhile(TestEngine engine) {
         assertThat(engine.receiveFrom(OTHER, 1, Duration.ofMillis(1300))).isEmpty();
     }
 
-    /** Between what the delay scheduler hears of a commit and what the pages hear of it. */
+    /** Runs an action after the delay scheduler is notified of a commit and before the pages are. */
     private record SlowCommit(Runnable meanwhile) implements ActiveMQServerMessagePlugin {
         @Override
         public void beforeMessageRoute(Message message, RoutingContext context, boolean direct, boolean reject) {

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The queues where {@code broker.xml} sends dead letters and expired messages are there when they are needed. */
+/** Tests that the dead-letter and expiry queues configured in {@code broker.xml} cannot be deleted. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class DeletionRulesTest {
     private TestEngine engine;
@@ -38,7 +38,7 @@ class DeletionRulesTest {
     void open(@TempDir Path home) throws Exception {
         engine = TestEngine.in(home);
         try (var clients = new Clients(engine)) {
-            assertThat(clients.isEmpty(Protocol.CORE, "ExpiryQueue")).isTrue(); // which makes it
+            assertThat(clients.isEmpty(Protocol.CORE, "ExpiryQueue")).isTrue(); // Consuming from the queue creates it.
         }
     }
 
@@ -81,7 +81,8 @@ class DeletionRulesTest {
     @Test
     void queueThatIsMadeAnewHasNoLimitsOfTheOneBefore() throws Exception {
         engine.create("jobs", QueueAttributes.DEFAULT);
-        engine.engine().server().destroyQueue(SimpleString.of("jobs")); // as management does
+        // This is how the management API deletes a queue.
+        engine.engine().server().destroyQueue(SimpleString.of("jobs"));
         try (var clients = new Clients(engine)) {
             clients.send(Protocol.CORE, "jobs", "of JMS");
         }

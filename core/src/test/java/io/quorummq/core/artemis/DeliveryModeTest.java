@@ -16,7 +16,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Every message to a queue is stored; its receiver sees the delivery mode that it was sent with. */
+/**
+ * Tests that every message sent to a queue is stored, and that consumers see the delivery mode that it was sent with.
+ */
 class DeliveryModeTest {
     private static final List<Protocol> JMS_PROTOCOLS = List.of(Protocol.CORE, Protocol.AMQP);
     private static final String LARGE = "x".repeat(200_000);
@@ -26,7 +28,10 @@ class DeliveryModeTest {
                 from, queue, session -> session.createTextMessage(text), producer -> producer.setDeliveryMode(mode));
     }
 
-    /** AMQP receivers see every large message of an AMQP sender as durable. */
+    /**
+     * Returns the bodies to test. Large messages are skipped from AMQP to AMQP, because AMQP consumers always see those
+     * as durable.
+     */
     private static List<String> texts(Protocol from, Protocol to) {
         return from == Protocol.AMQP && to == Protocol.AMQP ? List.of("small") : List.of("small", LARGE);
     }

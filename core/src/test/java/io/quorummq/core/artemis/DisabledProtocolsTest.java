@@ -27,7 +27,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A client whose protocol the acceptor does not serve is disconnected, and the log names the protocol. */
+/**
+ * Tests that a client whose protocol the acceptor does not serve is disconnected, and that the log names the protocol.
+ */
 final class DisabledProtocolsTest {
     private static final String STOMP = "CONNECT\naccept-version:1.2\n\n\0";
     private static final String MQTT = "\20\15\0\4MQTT\4\2\0\0\0\1c";
@@ -38,7 +40,7 @@ final class DisabledProtocolsTest {
         @Override
         public void append(LogEvent event) {
             var line = event.getMessage().getFormattedMessage();
-            if (line.contains("'limited'")) { // other tests share the log
+            if (line.contains("'limited'")) { // Other tests write to the same log.
                 lines.add(line);
             }
         }
@@ -59,7 +61,7 @@ final class DisabledProtocolsTest {
         logger.removeAppender(appender);
     }
 
-    /** Returns what the broker sends until it closes the connection. */
+    /** Sends the bytes and returns what the broker sends until it closes the connection. */
     private String exchange(String bytes) throws IOException {
         try (var client = new RawProducer(engine)) {
             client.write(bytes);

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The diverts of {@code broker.xml} see the messages of all protocols, delayed ones too. */
+/** Tests that the diverts in {@code broker.xml} apply to messages of all protocols, including delayed ones. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class DivertsTest {
     private static final Duration FAR = Duration.ofMinutes(10);
@@ -55,7 +55,7 @@ class DivertsTest {
     private TestEngine engine;
     private Clients clients;
 
-    /** Notes that the message passed here. */
+    /** A transformer that marks each message that it processes. */
     public static final class Stamp implements Transformer {
         @Override
         public Message transform(Message message) {

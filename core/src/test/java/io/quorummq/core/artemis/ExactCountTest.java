@@ -26,7 +26,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** No receive is forgotten and none is counted twice, whatever happens between two of them. */
+/** Tests that every receive is counted exactly once, regardless of what happens between receives. */
 @Tag("slow")
 @Execution(ExecutionMode.CONCURRENT)
 class ExactCountTest {
@@ -150,7 +150,7 @@ class ExactCountTest {
         }
     }
 
-    /** Of one more delivery, which is rolled back. */
+    /** Receives the message once more, rolls back, and returns its delivery count. */
     private static int deliveryCount(Connection opened) throws JMSException {
         try (var connection = opened;
                 var session = connection.createSession(true, Session.SESSION_TRANSACTED);

@@ -37,11 +37,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** AMQP has types that other protocols lack: such a message arrives all the same, and does its neighbours no harm. */
+/**
+ * Tests that a message with AMQP types that other protocols lack is still delivered and does not affect other messages.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@SuppressWarnings("JavaUtilDate") // what proton-j takes
+@SuppressWarnings("JavaUtilDate") // proton-j requires java.util.Date.
 class ForeignTypesTest {
-    /** Of a durable message. */
+    /** The encoded header section of a durable message. */
     private static final byte[] HEADER = {0, 0x53, 0x70, (byte) 0xc0, 2, 1, 0x41};
 
     private static final UUID ID = UUID.fromString("00112233-4455-6677-8899-aabbccddeeff");
@@ -63,7 +65,7 @@ class ForeignTypesTest {
         engine.close();
     }
 
-    /** Every type of AMQP that a value can have. */
+    /** Returns a value of every AMQP type. */
     private static Map<String, Object> values() {
         return Map.ofEntries(
                 Map.entry("timestamp", TIME),
@@ -239,7 +241,10 @@ class ForeignTypesTest {
                 .containsExactly("19.99", "[-5,18446744073709551615]", "[1,2]", "1.5", ID.toString());
     }
 
-    /** Application properties with a type code that does not exist: Artemis stores them unread. */
+    /**
+     * Sends a message whose application properties have an invalid type code. Artemis stores them without decoding
+     * them.
+     */
     private void sendBroken(String queue) throws Exception {
         sendRaw(
                 queue,
@@ -273,7 +278,7 @@ class ForeignTypesTest {
         engine.delete("DLQ", dead.get(0));
     }
 
-    /** Which is no queue of ours. */
+    /** A last-value queue uses Artemis' own queue implementation rather than QuorumMQ's. */
     @Test
     void aBrokenMessageOfALastValueQueueIsSetAsideToo() throws Exception {
         engine.engine()

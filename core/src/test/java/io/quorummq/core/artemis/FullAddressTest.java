@@ -16,7 +16,7 @@ import org.apache.activemq.artemis.core.settings.impl.AddressSettings;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An address that is full and may not page takes nothing from a CMQ caller either, and loses no dead letter. */
+/** Tests that a full address that cannot page also rejects CMQ sends, and that no dead letter is lost to it. */
 final class FullAddressTest {
     private static final int BODY_BYTES = 1000;
     private static final int ADDRESS_BYTES_MAX = 100_000;

@@ -35,7 +35,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** CMQ receivers, callers that go away, and JMS consumers fight for the messages of one queue. */
+/**
+ * Tests CMQ receivers, callers that cancel their receives, and JMS consumers competing for the messages of one queue.
+ */
 @Tag("slow")
 class GateContentionTest {
     private static final int SENDERS = 2;
@@ -170,7 +172,7 @@ class GateContentionTest {
         }
     }
 
-    /** Goes away in the middle of a receive. */
+    /** Returns a worker that cancels its receives at random moments. */
     private Callable<?> quitter(TestEngine engine, Random random) {
         return () -> {
             while (!isDone()) {

@@ -23,7 +23,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What is on disk when a caller has its answer, and what ends when the engine or a queue does. */
+/**
+ * Tests what is on disk when a caller gets its response, and which requests end when the engine stops or a queue is
+ * deleted.
+ */
 @Tag("slow")
 class GateCrashTest {
     @TempDir

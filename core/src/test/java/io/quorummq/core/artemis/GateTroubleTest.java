@@ -30,7 +30,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What the gate keeps to when something goes wrong in the middle. */
+/** Tests the guarantees of message visibility and leases when an operation fails partway. */
 @Tag("slow")
 @Execution(ExecutionMode.CONCURRENT)
 class GateTroubleTest {
@@ -38,7 +38,9 @@ class GateTroubleTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final String BODY_64K = "x".repeat(64 * 1000);
 
-    /** The second message of 64 KB finds the address full; every address refuses then. */
+    /**
+     * Address settings under which every address rejects messages when full, which it is after two messages of 64 KB.
+     */
     private static final String REFUSES_WHEN_FULL =
             "<max-size-bytes>100000</max-size-bytes><address-full-policy>FAIL</address-full-policy>";
 
@@ -142,7 +144,7 @@ class GateTroubleTest {
             var early = receive(engine, 60);
             now(engine.broker().update(record, visibility(600)));
             var held = receive(engine, 10);
-            // the first ones come back, and fill what Artemis reads of the pages
+            // The first messages become visible again and fill Artemis' page read-ahead.
             engine.restartAfter(early.get(59).visibleAgain());
 
             var handle = held.get(9).handle();

@@ -40,7 +40,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Data that clients have sent and the engine has not yet routed stays within its share of the budget. */
+/**
+ * Tests that data that clients have sent and the engine has not yet routed stays within its share of the memory budget.
+ */
 @Timeout(120)
 final class IncomingFlowTest {
     private static final MemoryBudget BUDGET = new MemoryBudget(32 << 20);
@@ -124,7 +126,7 @@ final class IncomingFlowTest {
             try {
                 client.write("x".repeat(5 << 20));
             } catch (IOException closed) {
-                // the broker may close the connection before everything is written
+                // The broker may close the connection before everything is written.
             }
 
             await().atMost(PATIENCE)
@@ -178,7 +180,7 @@ final class IncomingFlowTest {
         return true;
     }
 
-    /** Counts the bytes that the engine reads, and blocks sends as a stalled storage does. */
+    /** Counts the bytes that the engine reads, and blocks sends to simulate stalled storage. */
     private static final class Observer implements ActiveMQServerPlugin {
         final CompletableFuture<Void> storage = new CompletableFuture<>();
         final List<Channel> channels = new CopyOnWriteArrayList<>();

@@ -9,7 +9,7 @@ import java.nio.file.StandardOpenOption;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A crash can leave the beginning of a record at the end of the last page. */
+/** Tests recovery from a crash that left an incomplete record at the end of the last page. */
 final class IncompletePageTest {
     @Test
     void messagesBeforeAndAfterAnIncompleteRecordAreDelivered(@TempDir Path home) throws Exception {

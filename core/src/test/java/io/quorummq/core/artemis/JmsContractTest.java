@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What JMS promises beside plain queues works as in Artemis, through both JMS clients. */
+/** Tests that JMS features beyond plain queues work as they do in Artemis, with both JMS clients. */
 @ParameterizedClass
 @EnumSource(names = {"CORE", "AMQP"})
 class JmsContractTest {

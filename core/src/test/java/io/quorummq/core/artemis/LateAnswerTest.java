@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Who answers to somebody who has gone is told so, and nothing is left of the answer. */
+/** Tests that a reply to a requester that has disconnected is rejected and leaves nothing behind. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class LateAnswerTest {
     private static final String REQUESTS = "requests";

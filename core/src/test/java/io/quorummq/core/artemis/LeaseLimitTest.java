@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Leases are bounded, of one queue and of all of them, and none is granted beyond the bound. */
+/** Tests that no lease is granted beyond the per-queue or broker-wide limits. */
 class LeaseLimitTest {
     private static final long MANY = 1000;
     private static final int BOUND = 5;
@@ -110,7 +110,7 @@ class LeaseLimitTest {
             var received = waiting.stream().mapToInt(LeaseLimitTest::answered).sum();
             assertThat(received).isBetween(1, BOUND);
             assertThat(engine.gate().table().leased()).isEqualTo(received);
-            // a refused receive is answered before its messages are back
+            // A rejected receive completes before its messages have returned to the queue.
             await().untilAsserted(
                             () -> assertThat(engine.counts("orders").active()).isEqualTo(32 - received));
         }
@@ -149,7 +149,7 @@ class LeaseLimitTest {
                 .send(engine.find(queue), Collections.nCopies(messages, new NewMessage("m", Duration.ZERO))));
     }
 
-    /** Until the bound is met. */
+    /** Receives messages until the lease limit is reached. */
     private static List<Delivery> receiveAll(TestEngine engine, String queue) {
         var all = new ArrayList<Delivery>();
         while (true) {

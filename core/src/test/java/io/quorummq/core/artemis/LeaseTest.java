@@ -26,7 +26,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Leases as a CMQ caller meets them, on a real engine, with messages in memory and on pages. */
+/** Tests leases from the perspective of a CMQ caller, on a real engine, with both unpaged and paged messages. */
 @Tag("slow")
 @Execution(ExecutionMode.CONCURRENT)
 class LeaseTest {
@@ -70,7 +70,8 @@ class LeaseTest {
         try (var engine = engine(paging)) {
             engine.create(visibility(4));
             engine.send("kept", "deleted");
-            // one at a time: a batch takes what one delivery gives, and pages are read while it runs
+            // Receive one at a time, because a batch gets only what one delivery round provides while pages are still
+            // being read.
             var received = List.of(engine.receive(1).get(0), engine.receive(1).get(0));
 
             engine.restart();
@@ -141,7 +142,7 @@ class LeaseTest {
 
             now(engine.broker().clear(engine.orders()));
 
-            // the counter of a page follows its acknowledgements
+            // A page counter is updated after the acknowledgements.
             await().untilAsserted(() -> {
                 var counts = engine.broker().counts(engine.orders());
                 assertThat(counts.active() + counts.leased() + counts.delayed())

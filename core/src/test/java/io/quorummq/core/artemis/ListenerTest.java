@@ -17,7 +17,10 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** The port of a killed node closes before its connections: nobody who was cut off gets through to it once more. */
+/**
+ * Tests that the listening socket of a killed node closes before its connections, so that a disconnected client cannot
+ * reconnect to it.
+ */
 @Isolated("compares descriptors, which others open and close")
 @EnabledOnOs(OS.LINUX)
 class ListenerTest {
@@ -37,7 +40,7 @@ class ListenerTest {
         }
     }
 
-    /** The descriptor of a socket of this process at a local port, by the socket's state. */
+    /** Returns the file descriptors of this process's sockets on a local port, keyed by socket state. */
     private static Map<String, Integer> descriptors(int port) throws IOException {
         var states = new HashMap<String, String>();
         for (var table : new String[] {"tcp", "tcp6"}) {

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Artemis' own pages on the local disk, behind the engine's rules. */
+/** A paging store factory that keeps Artemis' own page files on the local disk and uses the engine's paging stores. */
 final class LocalPages extends PagingStoreFactoryNIO {
     private static final Logger LOG = LoggerFactory.getLogger(LocalPages.class);
 
@@ -49,7 +49,7 @@ final class LocalPages extends PagingStoreFactoryNIO {
         return store(address, settings, null, getExecutorFactory().getExecutor().setFair(true));
     }
 
-    /** What a stopped engine has left: a directory an address, whose name is in a file. */
+    /** Reloads the stores that a stopped engine left behind. Each address has a directory, with its name in a file. */
     @Override
     public List<PagingStore> reloadStores(HierarchicalRepository<AddressSettings> settings) throws IOException {
         var stores = new ArrayList<PagingStore>();

@@ -11,7 +11,9 @@ import org.apache.activemq.artemis.core.persistence.impl.journal.JournalStorageM
 import org.apache.activemq.artemis.core.server.NodeManager;
 import org.apache.activemq.artemis.core.server.impl.FileLockNodeManager;
 
-/** Artemis' own files on the local disk: what the engine's rules are tested on, without any replication. */
+/**
+ * A storage implementation that uses Artemis' own files on the local disk, for testing the engine without replication.
+ */
 final class LocalStorage implements Storage {
     @Override
     public StorageManager storageManager(Engine engine) {
@@ -24,13 +26,16 @@ final class LocalStorage implements Storage {
                         server.getScheduledPool(),
                         server.getIOExecutorFactory(),
                         engine.onCriticalError()) {
-                    /** Artemis' own files would keep it in a buffer until something else is synced. */
+                    /**
+                     * Commits synchronously, because Artemis' own journal would buffer the commit until something else
+                     * is synced.
+                     */
                     @Override
                     public void asyncCommit(long transaction) throws Exception {
                         commit(transaction);
                     }
 
-                    /** Returns when it is on the disk, as every storage has to. */
+                    /** Returns when the commit is on disk, as every storage implementation must. */
                     @Override
                     public void commitBindings(long transaction) throws Exception {
                         bindingsJournal.appendCommitRecord(transaction, true);

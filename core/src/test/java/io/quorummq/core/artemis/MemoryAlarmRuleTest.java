@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What clients of each protocol see while the memory alarm is raised. */
+/** Tests what clients of each protocol see while the memory alarm is raised. */
 @Timeout(120)
 final class MemoryAlarmRuleTest {
     private static final String SETTING = "memory-alarm-percent";
@@ -113,7 +113,8 @@ final class MemoryAlarmRuleTest {
         var session = clients.session(protocol, Session.SESSION_TRANSACTED);
         var producer = session.createProducer(session.createQueue(queue));
         producer.send(session.createTextMessage("before"));
-        session.createBrowser(session.createQueue(queue)).getEnumeration().hasMoreElements(); // follows the send
+        // This round trip ensures that the broker has processed the send.
+        session.createBrowser(session.createQueue(queue)).getEnumeration().hasMoreElements();
         reject();
 
         session.commit();

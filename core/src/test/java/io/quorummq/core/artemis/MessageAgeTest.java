@@ -17,7 +17,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The age of a message without a timestamp counts from its arrival. Metrics, alerts and the console all use {@link Counts}. */
+/**
+ * Tests that the age of a message without a timestamp is measured from its arrival. Metrics, alerts and the console all
+ * use {@link Counts}.
+ */
 class MessageAgeTest {
     private static final List<String> QUEUES = List.of("amqp", "large", "core");
 

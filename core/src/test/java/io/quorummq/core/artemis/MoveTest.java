@@ -35,7 +35,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Operators find and move messages wherever they lie, and each arrives once. A queue has room for 20 in memory here. */
+/**
+ * Tests that operators can find and move messages whether they are in memory or paged, and that each arrives exactly
+ * once. In these tests a queue holds at most 20 messages in memory.
+ */
 @Tag("slow")
 final class MoveTest {
     private static final String SMALL =
@@ -199,7 +202,7 @@ final class MoveTest {
     @Test
     void deadLettersOnPagesKeepNoTransactionInMemoryAndComeAllTheSame(@TempDir Path other) throws JMSException {
         engine.close();
-        // with room for the records of 200 transactions
+        // This budget holds the records of about 200 transactions.
         engine = TestEngine.with(other, SMALL, EngineSettings.of(Map.of(), new MemoryBudget(6_000_000)));
         engine.create();
         fill("orders", 500);

@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-/** An engine with MQTT, and the clients of one test. */
+/** A test fixture that runs an engine with MQTT enabled and manages the clients of one test. */
 final class MqttClients implements AutoCloseable {
     final OffsetClock clock = new OffsetClock(InstantSource.system());
     final TestEngine engine;
@@ -33,7 +33,7 @@ final class MqttClients implements AutoCloseable {
         return client;
     }
 
-    /** A client with a clean session and a client id that the broker assigns. */
+    /** Connects a client with a clean session and a broker-assigned client id. */
     RawMqttClient connect() throws IOException {
         return connect(RawMqttClient.clean(MqttVersion.MQTT_5, ""));
     }

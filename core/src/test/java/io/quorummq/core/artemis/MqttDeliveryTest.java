@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** QoS 1 and 2, retained messages and large packets. A restart leaves the same MQTT state as a failover. */
+/** Tests MQTT QoS 1 and 2, retained messages and large packets. A restart leaves the same MQTT state as a failover. */
 final class MqttDeliveryTest {
     @TempDir
     static Path home;
@@ -162,7 +162,7 @@ final class MqttDeliveryTest {
         for (var round = 0; round < 50; round++) {
             assertThat(List.of(body(subscriber.receive()), body(subscriber.receive())))
                     .containsExactly("1", "2");
-            // the end of the connection then has to wait for a write
+            // This makes the cleanup of the connection wait for a write.
             subscriber.send(message("nowhere", 2, "").messageId(round + 1).build());
             subscriber = mqtt.connect(connect);
         }

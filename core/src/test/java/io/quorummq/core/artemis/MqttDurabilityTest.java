@@ -19,7 +19,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the journal files contain at each step. The engine writes so little here that it never replaces a file. */
+/**
+ * Tests what the journal files contain at each step of an MQTT exchange. The engine writes so little here that it never
+ * replaces a file.
+ */
 final class MqttDurabilityTest {
     @TempDir
     static Path home;
@@ -87,7 +90,7 @@ final class MqttDurabilityTest {
         }
     }
 
-    /** Returns whether the file contained the text. */
+    /** Zeroes the file from the given text to its end, and returns whether the file contained the text. */
     private static boolean eraseFrom(Path file, String text) {
         try {
             var bytes = Files.readAllBytes(file);

@@ -14,7 +14,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** Runs alone, because client and broker together hold several copies of the message. */
+/**
+ * Tests a very large MQTT message. It runs in isolation, because the client and the broker together hold several copies
+ * of the message.
+ */
 @Isolated
 @Tag("slow")
 final class MqttLargeMessageTest {

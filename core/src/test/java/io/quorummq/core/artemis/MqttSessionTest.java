@@ -32,7 +32,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The owners, expiry and wills of MQTT sessions. A restart leaves the same MQTT state as a failover. */
+/** Tests the ownership, expiry and wills of MQTT sessions. A restart leaves the same MQTT state as a failover. */
 final class MqttSessionTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final Credential OTHER = new Credential("AKIDother", "secretKeyOfAnother");
@@ -213,7 +213,8 @@ final class MqttSessionTest {
         mqtt.clock.advance(Duration.ofSeconds(91));
 
         assertThat(watcher.take()).isEqualTo("will of gone/lost");
-        mqtt.connect(as(SENDER, clean(MQTT_3_1_1, "denied"))); // its will is settled by the time it is accepted
+        // The client's previous will has been processed by the time its connection is accepted.
+        mqtt.connect(as(SENDER, clean(MQTT_3_1_1, "denied")));
         assertThat(watcher.takeAll("private/marker")).isEmpty();
         assertThat(watcher.takeAll("gone/marker")).isEmpty();
         assertThat(mqtt.subscriber("gone/lost").take()).isEqualTo("will of gone/lost");

@@ -5,7 +5,10 @@ import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 
-/** AMQP encodings of nested values, written by hand because a client library would overflow its own stack. */
+/**
+ * Builds AMQP encodings of nested values. They are written by hand because a client library would overflow its own
+ * stack.
+ */
 enum NestedAmqp {
     LISTS {
         @Override
@@ -60,7 +63,7 @@ enum NestedAmqp {
 
     abstract byte[] of(int depth);
 
-    /** 90 KB that decode to 200 million values: arrays whose elements take no bytes. */
+    /** Returns 90 KB that decode to 200 million values, using arrays whose elements take no bytes. */
     static byte[] hugeArrays() {
         var arrays = 5_000;
         var out = ByteBuffer.allocate(90_000);
@@ -71,7 +74,7 @@ enum NestedAmqp {
         return out.put((byte) 0xb0).putInt(out.remaining() - 4).array();
     }
 
-    /** A section whose map has this one value. */
+    /** Returns a section whose map contains only the given value. */
     static byte[] mapSection(String section, byte[] value) {
         var key = hex(section.equals(PROPERTIES) ? "a10178" : "a30178");
         var head = ByteBuffer.allocate(9)

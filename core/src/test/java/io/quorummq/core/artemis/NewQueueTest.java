@@ -10,7 +10,7 @@ import java.nio.file.StandardCopyOption;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Queues that a sender makes by sending to them. */
+/** Tests queues that are auto-created by a send. */
 final class NewQueueTest {
     @TempDir
     private Path home;
@@ -18,7 +18,7 @@ final class NewQueueTest {
     @TempDir
     private Path copy;
 
-    /** What a crash at this moment would leave is what the files hold now. */
+    /** Simulates a crash by copying the files immediately after the send. */
     @RepeatedTest(3)
     void theFirstAcceptedMessageOfANewQueueIsStoredTogetherWithItsQueue() throws Exception {
         try (var engine = TestEngine.in(home);

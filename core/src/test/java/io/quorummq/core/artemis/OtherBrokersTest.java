@@ -10,7 +10,10 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What {@code broker.xml} has this broker exchange with others goes on at the next leader, and ends at the old one. */
+/**
+ * Tests that the links to other brokers configured in {@code broker.xml} stop on the old leader and resume on the new
+ * one.
+ */
 class OtherBrokersTest {
     private static final String LINKS = """
             <connectors><connector name="far">tcp://127.0.0.1:%1$d</connector></connectors>
@@ -70,7 +73,8 @@ class OtherBrokersTest {
             exchange(near, far, farClients, "first leader");
 
             near.engine().abandon(Duration.ofSeconds(10));
-            // Those of our clients. Not connections: now and then Artemis leaves the socket of a closed bridge open.
+            // Only the test's own client sessions should remain. Connections are not counted, because Artemis sometimes
+            // leaves the socket of a closed bridge open.
             await().until(() -> far.engine().server().getSessions().size() == 2);
             far.sendTo("fetched", "for the next leader", Duration.ZERO);
             near.restart();

@@ -18,7 +18,7 @@ import org.apache.activemq.artemis.core.transaction.impl.TransactionImpl;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The message count of a queue stays correct when its address stops paging in the middle of a commit. */
+/** Tests that the message count of a queue stays correct when its address stops paging in the middle of a commit. */
 final class PageCounterTest {
     private static final Duration WAIT = Duration.ofSeconds(30);
 
@@ -63,7 +63,10 @@ final class PageCounterTest {
         }
     }
 
-    /** Artemis ignores the counter while the address is not paging, so an error shows only when it pages again. */
+    /**
+     * Pages one more message and checks the count. Artemis ignores the counter while the address is not paging, so an
+     * error appears only when it pages again.
+     */
     private static void assertCountsTheNextPagedMessage(TestEngine engine) throws Exception {
         engine.gate().getPagingStore().disableCleanup();
         engine.gate().getPagingStore().startPaging();
@@ -89,7 +92,7 @@ final class PageCounterTest {
         store.flushExecutors();
     }
 
-    /** Stands for a committing thread that is descheduled right after one of Artemis' commit operations. */
+    /** Simulates a committing thread that is descheduled right after one of Artemis' commit operations. */
     private static final class PausingTransaction extends TransactionImpl {
         private final String operationName;
         private final Runnable duringPause;

@@ -24,12 +24,18 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Backlogs that are many times the memory budget stay within it, and are delivered completely and in order. */
+/**
+ * Tests that backlogs many times the size of the memory budget stay within it, and are delivered completely and in
+ * order.
+ */
 @Tag("slow")
 final class PagingBudgetTest {
     private static final MemoryBudget BUDGET = new MemoryBudget(16 << 20);
 
-    /** As in the broker.xml of a new instance: one address alone may take more than the whole budget. */
+    /**
+     * The address settings of a new instance's {@code broker.xml}, under which a single address may use more than the
+     * whole budget.
+     */
     private static final String SHIPPED = "<max-size-bytes>20M</max-size-bytes><page-size-bytes>10M</page-size-bytes>"
             + "<max-read-page-bytes>20M</max-read-page-bytes><max-read-page-messages>20000</max-read-page-messages>";
 
@@ -39,7 +45,7 @@ final class PagingBudgetTest {
     @TempDir
     Path home;
 
-    /** Only paging is to be short of memory here. */
+    /** Starts an engine in which only paging is short of memory. */
     private TestEngine engine(String addressSettings) {
         return TestEngine.with(home, addressSettings, EngineSettings.of(Map.of(), BUDGET));
     }
@@ -317,7 +323,7 @@ final class PagingBudgetTest {
         }
     }
 
-    /** Keeps a failure readable. */
+    /** Abbreviates the bodies to keep assertion failures readable. */
     private static String abbreviated(List<String> bodies) {
         return bodies.stream()
                 .map(body -> body.substring(0, body.lastIndexOf(':')) + "#" + body.hashCode())

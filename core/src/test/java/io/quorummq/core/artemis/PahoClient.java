@@ -13,7 +13,7 @@ import org.eclipse.paho.client.mqttv3.MqttConnectOptions;
 import org.eclipse.paho.client.mqttv3.MqttException;
 import org.eclipse.paho.client.mqttv3.persist.MemoryPersistence;
 
-/** Eclipse Paho with a persistent session, as an application would use it. */
+/** An Eclipse Paho client with a persistent session, configured as an application would use it. */
 final class PahoClient implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
@@ -41,7 +41,10 @@ final class PahoClient implements AutoCloseable {
         reconnect();
     }
 
-    /** Paho rejects the attempt until it has noticed that the previous connection is lost. */
+    /**
+     * Connects with retries, because Paho rejects the attempt until it has noticed that the previous connection is
+     * lost.
+     */
     void reconnect() {
         await().pollDelay(Duration.ZERO)
                 .atMost(PATIENCE)
@@ -56,7 +59,7 @@ final class PahoClient implements AutoCloseable {
         client.subscribe(filter, qos).waitForCompletion(PATIENCE.toMillis());
     }
 
-    /** Does not wait for the acknowledgement. */
+    /** Publishes without waiting for the acknowledgement. */
     void publish(String topic, int qos, String body) throws MqttException {
         client.publish(topic, body.getBytes(UTF_8), qos, false);
     }

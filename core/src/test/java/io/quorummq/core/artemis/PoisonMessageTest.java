@@ -44,7 +44,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A message, frame or selector that is unsafe to decode harms neither the node nor other messages. */
+/** Tests that a message, frame or selector that is unsafe to decode harms neither the node nor other messages. */
 final class PoisonMessageTest {
     private static final Duration WAIT = Duration.ofSeconds(20);
     private static final byte[] DURABLE = hex("005370c0020141");
@@ -62,7 +62,9 @@ final class PoisonMessageTest {
         engine.close();
     }
 
-    /** Some are large messages, whose bodies are files. */
+    /**
+     * Returns unsafe encoded values. Some are big enough to become large messages, whose bodies are stored in files.
+     */
     private static List<byte[]> unsafeValues() {
         var values = new ArrayList<byte[]>();
         for (var nesting : NestedAmqp.values()) {
@@ -140,7 +142,7 @@ final class PoisonMessageTest {
         var messages = new ArrayList<byte[]>();
         for (var nesting : NestedAmqp.values()) {
             var value = nesting.of(31);
-            // not durable, so that the annotations are encoded again
+            // The message is not durable, so that its annotations are encoded again.
             messages.add(join(mapSection(ANNOTATIONS, value), mapSection(PROPERTIES, value), TEXT));
             messages.add(join(hex(VALUE), nesting.of(1_000)));
         }
@@ -233,7 +235,8 @@ final class PoisonMessageTest {
                 @Override
                 public synchronized void sendBuffer(io.netty.buffer.ByteBuf out, int deliveryCount) {
                     super.sendBuffer(out, deliveryCount);
-                    out.setInt(out.writerIndex() - Integer.BYTES, 0x7fffff00); // the length of the only property
+                    // Overwrite the length of the only property.
+                    out.setInt(out.writerIndex() - Integer.BYTES, 0x7fffff00);
                 }
             };
             message.setDurable(true).putBytesProperty("x", new byte[0]);

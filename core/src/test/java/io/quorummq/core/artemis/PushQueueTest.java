@@ -41,7 +41,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is to be pushed waits in a real engine, and remembers its attempts there. No endpoint is ever called. */
+/**
+ * Tests on a real engine how messages wait to be pushed and how their attempts are counted. No endpoint is ever called.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class PushQueueTest {
     private static final Duration LEASE = Duration.ofSeconds(20);
@@ -86,7 +88,7 @@ class PushQueueTest {
         assertThat(count(queue)).isZero();
     }
 
-    /** The second wait is so long that the message lies in a bucket meanwhile. */
+    /** The second delay is long enough for the message to be held in a bucket. */
     @Test
     void messageComesAgainExactlyWhenItIsDueAndKeepsItsIdAndItsCount() {
         var queue = subscribed("retries", Optional.empty());
@@ -317,7 +319,7 @@ class PushQueueTest {
         return engine.gate("quorummq.push." + queue.subscription().id());
     }
 
-    /** The queues that an engine has handed over. */
+    /** Records the push queues that an engine opens. */
     private static final class Opened implements PushListener {
         final Map<String, PushQueue> queues = new ConcurrentHashMap<>();
         final List<Boolean> gaveUp = new CopyOnWriteArrayList<>();

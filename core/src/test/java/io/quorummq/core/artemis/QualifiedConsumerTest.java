@@ -15,7 +15,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Artemis' JMS client asks to delete {@code TOPIC::QUEUE} when its consumer is closed; only intended deletions take effect. */
+/**
+ * Tests that only intended deletions take effect, although Artemis' JMS client requests the deletion of
+ * {@code TOPIC::QUEUE} whenever its consumer is closed.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class QualifiedConsumerTest {
     private static final long PATIENCE_MILLIS = 30_000;

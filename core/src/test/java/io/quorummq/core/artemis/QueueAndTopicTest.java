@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A queue and a topic of one name are two things: each has its own messages and its own limits. */
+/** Tests that a queue and a topic with the same name are independent, each with its own messages and limits. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class QueueAndTopicTest {
     private TestEngine engine;
@@ -140,7 +140,7 @@ class QueueAndTopicTest {
         assertThat(clients.receive(protocol, name)).isEqualTo("for the queue");
     }
 
-    /** STOMP clients may send such, and those of Artemis' core API. */
+    /** STOMP clients and users of Artemis' core API can send messages without a routing type. */
     @Test
     void messageThatNamesNeitherIsTheQueues() throws Exception {
         var name = "undecided";
@@ -168,7 +168,7 @@ class QueueAndTopicTest {
         }
     }
 
-    /** Whose messages say nothing, but whose link does. */
+    /** The messages of a plain AMQP publisher have no routing type, but its link does. */
     @Test
     void publisherWithoutJmsIsNotBoundByTheQueuesLimits() throws Exception {
         var name = "plain-feed";

@@ -17,7 +17,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The kinds of queues that {@code broker.xml} can declare keep their promise, whatever protocol their users speak. */
+/**
+ * Tests that the special queue types that {@code broker.xml} can declare behave correctly for clients of every
+ * protocol.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class QueueKindsTest {
     private static final String QUEUES = """

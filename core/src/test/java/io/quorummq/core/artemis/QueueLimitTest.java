@@ -18,7 +18,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The limit on queues, subscriptions and addresses. */
+/** Tests the limit on the number of queues, subscriptions and addresses. */
 final class QueueLimitTest {
     private static final int MAX = 6;
     private static final String SETTING = "queues-max=" + MAX;

@@ -29,7 +29,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The thread that reads a queue's pages holds a lock and then needs the queue's monitor, so nothing may take them the other way round. */
+/**
+ * Tests the lock order of a queue. The thread that reads its pages takes the depage lock and then the queue's monitor,
+ * so nothing may take them in the opposite order.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class QueueLockOrderTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);

@@ -34,9 +34,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** One name means one thing, whoever uses it and for what. */
+/** Tests that a name refers to the same object for every protocol and operation. */
 class QueueNamesTest {
-    /** What takes the exact name, by what it is called over HTTP. */
+    /** The operations that require the exact queue name, keyed by their HTTP action name. */
     private static final Map<String, Function<CmqQueue, Object>> CHANGES = Map.of(
             "ClearQueue",
             queue -> TestEngine.now(queue.clear()),
@@ -194,7 +194,7 @@ class QueueNamesTest {
         assertThat(queues.get(pay).queue().name()).isEqualTo(pay);
     }
 
-    /** What else may have a name, by what the refusal calls it. */
+    /** The other kinds of object that can have a name, each with its description in the error message. */
     enum Other {
         SUBSCRIPTION("a subscription of topic news") {
             @Override

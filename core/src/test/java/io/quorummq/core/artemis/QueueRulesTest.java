@@ -28,7 +28,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The rules of a queue that CMQ made bind JMS senders and consumers too; other queues have none. */
+/**
+ * Tests that the attributes of a queue created through CMQ also apply to JMS producers and consumers, and that other
+ * queues have no such limits.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class QueueRulesTest {
     private static final Duration AGE = Duration.ofSeconds(1);
@@ -98,7 +101,7 @@ class QueueRulesTest {
     void sizeIsThatOfTheBodyAsCmqCountsItHoweverTheProtocolCarriesIt(Protocol protocol) throws Exception {
         var queue = queue(QueueAttributes.DEFAULT);
 
-        // 65536 bytes of UTF-8 are 128 KB of UTF-16 in a core message, which travels as a large one
+        // 65536 bytes of UTF-8 become 128 KB of UTF-16 in a core message, which is sent as a large message.
         clients.send(protocol, queue, "x".repeat(65_536));
         assertRefused(
                 protocol,
@@ -121,7 +124,7 @@ class QueueRulesTest {
                 queue,
                 session -> session.createTextMessage("three"),
                 "reach maximum retention number of message");
-        // a message under a lease is kept too
+        // A leased message also counts toward the limit.
         var leased = engine.receiveFrom(queue, 1, Duration.ZERO);
         assertRefused(
                 protocol,

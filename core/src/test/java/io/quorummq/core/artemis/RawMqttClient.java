@@ -48,7 +48,7 @@ final class RawMqttClient implements AutoCloseable {
         connAck = (MqttConnAckMessage) read();
     }
 
-    /** A CONNECT for a session that outlives its connection by 30 days in MQTT 5, and forever in MQTT 3. */
+    /** Returns a CONNECT for a session that outlives its connection by 30 days in MQTT 5, and forever in MQTT 3. */
     static MqttMessageBuilders.ConnectBuilder persistent(MqttVersion version, String clientId) {
         return clean(version, clientId)
                 .cleanSession(false)
@@ -98,7 +98,7 @@ final class RawMqttClient implements AutoCloseable {
         return connAck.variableHeader().properties();
     }
 
-    /** Returns the granted QoS or the reason code. */
+    /** Subscribes and returns the granted QoS or the reason code. */
     int subscribe(String filter, int qos) throws IOException {
         send(MqttMessageBuilders.subscribe()
                 .messageId(1)
@@ -174,14 +174,14 @@ final class RawMqttClient implements AutoCloseable {
         return packet;
     }
 
-    /** The next message, which is not acknowledged. */
+    /** Returns the next message without acknowledging it. */
     MqttPublishMessage receive() throws IOException {
         var packet = early.isEmpty() ? read() : early.remove();
         assertThat(packet).isInstanceOf(MqttPublishMessage.class);
         return (MqttPublishMessage) packet;
     }
 
-    /** The body of the next message, which has QoS 0 or 1 and is acknowledged. */
+    /** Receives and acknowledges the next message, which must have QoS 0 or 1, and returns its body. */
     String take() throws IOException {
         var message = receive();
         if (message.fixedHeader().qosLevel() == MqttQoS.AT_LEAST_ONCE) {
@@ -200,7 +200,7 @@ final class RawMqttClient implements AutoCloseable {
         return bodies;
     }
 
-    /** Returns null when the broker has closed the connection. */
+    /** Returns the next packet, or null if the broker has closed the connection. */
     MqttMessage read() throws IOException {
         var buffer = new byte[64 << 10];
         while (codec.inboundMessages().isEmpty()) {

@@ -20,7 +20,7 @@ final class RawProducer implements AutoCloseable {
         socket.setSoTimeout(30_000);
     }
 
-    /** The text of a {@code broker.xml} whose acceptor also accepts these clients. */
+    /** Returns the text of a {@code broker.xml} with STOMP and MQTT enabled on its acceptor. */
     static String withProtocols(String xml) {
         return xml.replace("protocols=CORE,AMQP", "protocols=CORE,AMQP,STOMP,MQTT");
     }
@@ -66,7 +66,7 @@ final class RawProducer implements AutoCloseable {
         socket.getOutputStream().write(bytes.getBytes(ISO_8859_1));
     }
 
-    /** Returns fewer bytes if the broker closes the connection. */
+    /** Reads the given number of bytes, or fewer if the broker closes the connection. */
     String read(int bytes) throws IOException {
         return new String(socket.getInputStream().readNBytes(bytes), ISO_8859_1);
     }

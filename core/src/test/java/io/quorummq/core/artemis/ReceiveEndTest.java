@@ -11,7 +11,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a receive is told that waits when the ground goes from under it. */
+/** Tests how a pending receive completes when the engine closes or its queue is deleted. */
 class ReceiveEndTest {
     @TempDir
     Path home;

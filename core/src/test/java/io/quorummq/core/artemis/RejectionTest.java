@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A message that an AMQP receiver does not want is kept for whoever does. */
+/** Tests that a message rejected by an AMQP receiver is kept for other consumers. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class RejectionTest {
     private TestEngine engine;
@@ -59,7 +59,7 @@ class RejectionTest {
         }
     }
 
-    /** Gives the first message back in this way, and takes the one behind it. */
+    /** Rejects the first message in the given way and accepts the second. */
     private void refuseFirst(String queue, Refusal refusal) throws Exception {
         try (var client = new AmqpClient(engine);
                 var receiver = client.connection().openReceiver(queue, new ReceiverOptions().autoAccept(false))) {
@@ -172,7 +172,7 @@ class RejectionTest {
         assertThat(gate.getDeliveringCount()).isZero();
     }
 
-    /** What a receiver does with a delivery. */
+    /** A way in which a receiver rejects a delivery. */
     @FunctionalInterface
     private interface Refusal {
         void giveBack(org.apache.qpid.protonj2.client.Delivery delivery) throws Exception;

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A client finds the answer to its request by an id that it knows, whatever protocol the one who answered speaks. */
+/** Tests that a client can correlate a reply with its request, regardless of the responder's protocol. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class RequestReplyTest {
     private static final long PATIENCE = 5000;

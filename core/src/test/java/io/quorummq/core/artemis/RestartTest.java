@@ -33,11 +33,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What JMS and AMQP clients were promised holds across a restart, for messages in memory and on pages. */
+/** Tests that the guarantees for JMS and AMQP clients hold across a restart, for both unpaged and paged messages. */
 @Tag("slow")
 @ParameterizedClass(name = "paging = {0}")
 @ValueSource(booleans = {false, true})
-@SuppressWarnings("NullAway.Init") // the fields are set before each invocation of the class
+@SuppressWarnings("NullAway.Init") // The fields are set before each invocation of the class.
 class RestartTest {
     private static final Duration REDELIVERY_DELAY = Duration.ofMillis(1500);
 
@@ -92,7 +92,10 @@ class RestartTest {
         return name;
     }
 
-    /** A paging address keeps its first message in memory; while that stays, all that follow go to pages. */
+    /**
+     * Forces paging if enabled. A paging address keeps its first message in memory, and pages all later ones while that
+     * message remains.
+     */
     private void fill(String queue) throws Exception {
         if (paging) {
             clients.send(
@@ -136,7 +139,7 @@ class RestartTest {
                     session -> session.createTextMessage(body),
                     producer -> producer.setDeliveryMode(DeliveryMode.NON_PERSISTENT));
         }
-        // core clients do not wait for the answer to such a message
+        // Core clients do not wait for a response to a non-persistent send.
         await().until(() -> engine.counts(queue).active() == 2);
 
         restart();
@@ -181,7 +184,7 @@ class RestartTest {
         assertThat(since(rolledBack)).isGreaterThanOrEqualTo(REDELIVERY_DELAY);
     }
 
-    /** @return just before the roll-back */
+    /** Receives a message, rolls back, and returns the nano time just before the rollback. */
     private long rollback(Protocol protocol, String queue) throws Exception {
         try (var session = clients.session(protocol, Session.SESSION_TRANSACTED);
                 var consumer = session.createConsumer(session.createQueue(queue))) {
@@ -252,7 +255,7 @@ class RestartTest {
         return seen;
     }
 
-    // --- prepared XA transactions (Qpid JMS has none) ----------------------------------------------------------------
+    // Prepared XA transactions. Qpid JMS does not support XA.
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
@@ -325,7 +328,7 @@ class RestartTest {
         });
 
         restart();
-        await().pollDelay(Duration.ofMillis(500)).until(() -> true); // time to delete the page
+        await().pollDelay(Duration.ofMillis(500)).until(() -> true); // Give Artemis time to delete the page.
         finish(xid, true);
 
         assertThat(clients.receive(Protocol.CMQ, "orders")).isEqualTo("promised");
@@ -358,7 +361,7 @@ class RestartTest {
         }
     }
 
-    /** What is done within a transaction. */
+    /** The work to perform within a transaction. */
     private interface Work {
         void in(XASession session) throws Exception;
     }

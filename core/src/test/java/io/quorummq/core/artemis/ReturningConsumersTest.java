@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A core consumer whose queue is deleted goes on with the one that is made in its place, and nobody else notices. */
+/** Tests that a core consumer whose queue is deleted resumes transparently when the queue is recreated. */
 class ReturningConsumersTest {
     private static final Duration PATIENCE = Duration.ofSeconds(20);
     private static final String RETURNING =

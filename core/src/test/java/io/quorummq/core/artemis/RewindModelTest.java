@@ -24,14 +24,17 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Sends, receives, deletes, rewinds and restarts, in an order that is drawn, against a list in memory. */
+/**
+ * Runs sends, receives, deletes, replays and restarts in random order, and compares the results with an in-memory
+ * model.
+ */
 @Tag("slow")
 @Execution(ExecutionMode.CONCURRENT)
 class RewindModelTest {
     private static final int STEPS = Integer.getInteger("quorummq.test.rewind.steps", 80);
     private static final Duration WINDOW = Duration.ofHours(10);
 
-    /** So that the time of every message is known. */
+    /** A stopped clock, so that the time of every message is known. */
     private final SettableClock clock = SettableClock.standing();
 
     private final TreeMap<Integer, Instant> produced = new TreeMap<>();

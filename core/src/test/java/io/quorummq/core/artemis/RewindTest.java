@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** What was consumed comes again, in order and once, on pages of a megabyte. */
+/** Tests that a replay redelivers consumed messages in order and exactly once, using 1 MB pages. */
 @Tag("slow")
 @Execution(ExecutionMode.CONCURRENT)
 class RewindTest {
@@ -41,7 +41,7 @@ class RewindTest {
         return TestEngine.with(home, PAGES, EngineSettings.DEFAULT, clock);
     }
 
-    /** Message by message, each a second after the one before. */
+    /** Sends messages one second apart and returns their send times. */
     private List<Instant> send(TestEngine engine, int from, int to) {
         var times = new ArrayList<Instant>();
         for (var number = from; number <= to; number++) {
@@ -170,7 +170,7 @@ class RewindTest {
         }
     }
 
-    /** The disk has it back when the time has passed, and what was sent later is kept still. */
+    /** Disk space is freed when the replay window has passed, while later messages are still retained. */
     @Test
     void itIsKeptForItsTimeAndNoLonger() {
         try (var engine = engine()) {
@@ -215,7 +215,7 @@ class RewindTest {
         }
     }
 
-    /** A branch that is prepared, and a transaction that a crash cuts off. */
+    /** Covers a prepared XA branch and a transaction that is interrupted by a crash. */
     @Test
     void whatIsCommittedLateComesFromThenOn(@TempDir Path crashed) throws Exception {
         var before = clock.instant();
@@ -255,7 +255,7 @@ class RewindTest {
         }
     }
 
-    /** One that is to be delivered again much later is not on its page any more. */
+    /** A message with a long redelivery delay has been moved from its page to a bucket. */
     @Test
     void whatWaitsForAnotherDeliveryComesOnce() throws Exception {
         try (var engine = TestEngine.with(
@@ -320,7 +320,7 @@ class RewindTest {
         }
     }
 
-    /** Its pages are those of any queue again. */
+    /** The queue's pages are then handled like those of any other queue. */
     @Test
     void aQueueThatKeepsNothingAnyMoreLeavesItsPages() {
         try (var engine = engine()) {

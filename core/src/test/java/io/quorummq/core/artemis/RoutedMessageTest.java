@@ -12,9 +12,9 @@ import org.apache.activemq.artemis.core.transaction.impl.TransactionImpl;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Once a message is routed, another thread may be writing it to a page. */
+/** Tests that a message is not accessed after routing, when another thread may be writing it to a page. */
 final class RoutedMessageTest {
-    /** The search moves the position of an AMQP message's buffer, so the page would get shifted bytes. */
+    /** The lookup moves the position of an AMQP message's buffer, so the page would receive shifted bytes. */
     @Test
     void aTransactedMessageIsNotSearchedForADuplicateIdAfterItIsRouted(@TempDir Path home) throws Exception {
         try (var engine = TestEngine.paging(home)) {

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A selector may name a property as Java may name a variable, in every script. */
+/** Tests that a selector can use any Java identifier, in any script, as a property name. */
 @ParameterizedClass
 @EnumSource(names = {"CORE", "AMQP"})
 class SelectorNamesTest {
@@ -48,7 +48,7 @@ class SelectorNamesTest {
     }
 
     private Connection connect() throws Exception {
-        // Qpid JMS looks at selectors itself, and knows ASCII alone
+        // Qpid JMS validates selectors itself and supports only ASCII.
         return protocol == Protocol.CORE ? engine.core("reader") : engine.amqp("reader&jms.validateSelector=false");
     }
 
@@ -78,7 +78,7 @@ class SelectorNamesTest {
             var queue = session.createQueue("sizes-" + ++names);
             send(session, queue);
 
-            // the core client looks at the selectors of browsers itself
+            // The core client validates the selectors of browsers itself.
             try (var browser =
                     session.createBrowser(queue, protocol == Protocol.CORE ? "\"größe\" = 'groß'" : selector)) {
                 assertThat(Collections.list((Enumeration<?>) browser.getEnumeration()))

@@ -32,7 +32,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A send that names itself is stored once, however often, from wherever and after whatever it is repeated. */
+/**
+ * Tests that a send with a deduplication id is stored only once, regardless of how often, over which protocol and after
+ * which events it is retried.
+ */
 @Tag("slow")
 class SendOnceTest {
     private static final Duration NO_DELAY = Duration.ZERO;
@@ -45,7 +48,7 @@ class SendOnceTest {
     void aRepetitionIsAnsweredAsTheFirstAndStoredOnceAcrossARestartToo(boolean paging) throws Exception {
         try (var engine = paging ? TestEngine.paging(home) : TestEngine.in(home)) {
             engine.create();
-            engine.send("in front"); // so that a paging address pages
+            engine.send("in front"); // This makes a paging address start to page.
 
             var first = sendOnce(engine, "id-1", NO_DELAY, "x");
             var again = sendOnce(engine, "id-1", NO_DELAY, "x");
@@ -57,7 +60,7 @@ class SendOnceTest {
             assertThat(afterRestart).isEqualTo(first);
             assertThat(other).doesNotContainAnyElementsOf(first);
             var received = new ArrayList<Delivery>();
-            while (received.size() < 3) { // a page is read while the first messages are already handed out
+            while (received.size() < 3) { // A page is still being read while the first messages are delivered.
                 var some = engine.receive(16, Duration.ofSeconds(10));
                 assertThat(some).isNotEmpty();
                 received.addAll(some);
@@ -90,7 +93,7 @@ class SendOnceTest {
             assertThat(sendOnce(engine, "id-1", Duration.ofSeconds(1), "later")).isEqualTo(first);
 
             await().untilAsserted(() -> {
-                var counts = engine.counts("orders"); // it may be due by now
+                var counts = engine.counts("orders"); // The message may be due by now.
                 assertThat(counts.delayed() + counts.active()).isEqualTo(1);
             });
             assertThat(engine.receive(16, Duration.ofSeconds(10)))
@@ -137,7 +140,7 @@ class SendOnceTest {
             }
             threads.shutdown();
 
-            await().until(() -> engine.counts("orders").active() >= 20); // Artemis counts a moment later
+            await().until(() -> engine.counts("orders").active() >= 20); // Artemis updates the count slightly later.
             assertThat(engine.counts("orders").active()).isEqualTo(20);
         }
     }
@@ -172,7 +175,7 @@ class SendOnceTest {
         try (var engine = TestEngine.in(home)) {
             engine.create(Attributes.maxMessages(1));
             var first = sendOnce(engine, "id-1", NO_DELAY, "x");
-            await().until(() -> engine.counts("orders").active() == 1); // Artemis counts a moment later
+            await().until(() -> engine.counts("orders").active() == 1); // Artemis updates the count slightly later.
 
             assertThat(sendOnce(engine, "id-1", NO_DELAY, "x")).isEqualTo(first);
             assertThatThrownBy(() -> sendOnce(engine, "id-2", NO_DELAY, "y"))

@@ -49,8 +49,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The messages of a producer that does not wait for confirmations stay in order when its address starts or stops paging. The addresses
- * {@code paged.*} keep their first message in memory and page the following ones.
+ * Tests that the messages of a producer that does not wait for confirmations stay in order when its address starts or
+ * stops paging. The addresses {@code paged.*} keep their first message in memory and page the following ones.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SendOrderTest {
@@ -139,7 +139,7 @@ class SendOrderTest {
         assertThat(receive(consumerOf(queue), 3)).containsExactly("0", "1", "2");
     }
 
-    /** Artemis stores a message with a duplicate id in a transaction of its own. */
+    /** Artemis stores a message with a duplicate id in its own transaction. */
     @Test
     void aPagedMessageWaitsForAnEarlierOneWithADuplicateId() throws Exception {
         var queue = createQueue(RoutingType.ANYCAST);
@@ -172,12 +172,12 @@ class SendOrderTest {
             awaitWritten(queue.getPagingStore(), 2);
             var first = server.getPagingManager().getTransaction(slow.transactions.get(0));
             var second = server.getPagingManager().getTransaction(slow.transactions.get(1));
-            synchronized (second) { // stops the reader after it has skipped the first message
+            synchronized (second) { // Holding this lock stops the reader after it has skipped the first message.
                 queue.resume();
                 patiently().until(() -> isAnyThreadBlockedOn(second));
                 slow.resume();
                 patiently().until(first::isCommit);
-                second.commit(); // as the producer's thread would, if this one did not hold the lock
+                second.commit(); // The producer's thread would do this if this thread did not hold the lock.
             }
         }
 
@@ -281,7 +281,7 @@ class SendOrderTest {
         }
     }
 
-    /** No scheduling is forced here: the address starts and stops paging by itself, in every round. */
+    /** No thread interleaving is forced here. The address starts and stops paging on its own in every round. */
     @ParameterizedTest
     @ValueSource(strings = {"CORE", "AMQP"})
     void aStreamStaysInOrderWhilePagingStartsAndStops(String protocol) throws Exception {
@@ -346,14 +346,14 @@ class SendOrderTest {
         return texts;
     }
 
-    /** Returns when the queue has read as far as it is willing to. */
+    /** Returns when the queue has read as far into its pages as it will. */
     private static void readPages(Queue queue, int written) {
         var store = queue.getPagingStore();
         awaitWritten(store, written);
         store.flushExecutors();
         queue.forceDelivery();
         store.flushExecutors();
-        store.flushExecutors(); // the delivery that follows the read
+        store.flushExecutors(); // Wait for the delivery that follows the read.
     }
 
     private static void awaitWritten(PagingStore store, int messages) {

@@ -6,7 +6,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Runs as the machine's clock does, or stands still; can be put forward. */
+/** A test clock that either follows the system clock or is stopped, and that can be advanced. */
 final class SettableClock implements InstantSource {
     private final InstantSource base;
     private final AtomicLong aheadMillis = new AtomicLong();
@@ -19,7 +19,7 @@ final class SettableClock implements InstantSource {
         this.base = base;
     }
 
-    /** However long a test takes, no time passes but what it says. */
+    /** Returns a stopped clock, on which time passes only when the test advances it. */
     static SettableClock standing() {
         return new SettableClock(InstantSource.fixed(Instant.now()));
     }

@@ -34,12 +34,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A queue obeys what somebody set, and nothing else. */
+/** Tests that a queue enforces only the attributes that were explicitly set. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SettingsTest {
     private static final String RECORDS = "quorummq.queue";
     private static final Duration TEN_DAYS = Duration.ofDays(10);
-    /** More than CMQ's default lets in. */
+    /** A body that exceeds CMQ's default size limit. */
     private static final String LARGE = "x".repeat(100_000);
 
     private final SettableClock clock = new SettableClock();
@@ -72,7 +72,7 @@ class SettingsTest {
         now(queue(queue).set(changes));
     }
 
-    /** What the queue holds after its ages were looked at, as the engine does it all the time. */
+    /** Runs the age scan that the engine performs periodically, and returns the queue's message count afterward. */
     private long countAfterAging(String queue) {
         var gate = engine.gate(queue);
         gate.removals().scanAges();
@@ -80,7 +80,7 @@ class SettingsTest {
         return gate.getMessageCount();
     }
 
-    /** One attribute that somebody sets on a queue that this protocol made. */
+    /** One attribute to set on a queue that was created through the given protocol. */
     private record Setting(Protocol protocol, Attribute attribute, long value) {
         String queue() {
             return protocol + "-" + attribute;
@@ -226,7 +226,7 @@ class SettingsTest {
         assertThat(countAfterAging("known")).isZero();
     }
 
-    /** Such a node reads each field as a number, and refuses or deletes what exceeds it. */
+    /** A node of an older version reads each field as a number, and rejects or deletes messages that exceed it. */
     @Test
     void limitsThatNobodySetAreStoredAsNumbersThatNobodyReaches() throws Exception {
         clients.send(Protocol.CORE, "open", "one");

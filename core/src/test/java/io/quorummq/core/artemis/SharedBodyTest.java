@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A body that was sent over one protocol can be received over every other. */
+/** Tests that a message body sent over one protocol can be received over every other protocol. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SharedBodyTest {
     private static final int MEBIBYTE = 1 << 20;

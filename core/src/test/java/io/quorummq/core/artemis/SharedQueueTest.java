@@ -31,7 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a message is beside its body, received over another protocol than it was sent over. */
+/** Tests message headers, properties and delivery semantics when a queue is used over several protocols. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SharedQueueTest {
     private static final List<Protocol> PROTOCOLS = List.of(Protocol.values());
@@ -106,7 +106,7 @@ class SharedQueueTest {
         assertThat(engine.counts(queue).active()).isZero();
         assertThat(clients.receive(Protocol.CMQ, queue)).isEqualTo("later");
         assertThat(Duration.ofNanos(System.nanoTime() - sent))
-                .isGreaterThanOrEqualTo(SHORT.minusMillis(50)); // the client's own clock made the time
+                .isGreaterThanOrEqualTo(SHORT.minusMillis(50)); // The client's own clock computed the delivery time.
         assertThat(engine.counts(queue).delayed()).isZero();
     }
 

@@ -36,7 +36,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A topic is one for all protocols: whoever publishes reaches every subscriber, and a queue of the same name stays apart. */
+/**
+ * Tests that all protocols share a topic. Every publisher reaches every subscriber, and a queue of the same name stays
+ * separate.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SharedTopicTest {
     private TestEngine engine;
@@ -59,7 +62,7 @@ class SharedTopicTest {
         engine.close();
     }
 
-    /** Sends a text with these tags, as a JMS program does. */
+    /** Publishes a text message with the given tags over the given protocol. */
     private void publish(Protocol protocol, String topic, String text, String tags) throws JMSException {
         if (protocol == Protocol.CMQ) {
             topics.publish(topic, text, tags.split(","));
@@ -144,7 +147,10 @@ class SharedTopicTest {
         assertThat(engine.counts("DLQ").active()).isZero();
     }
 
-    /** Whose messages say nothing of a topic, but whose link does. */
+    /**
+     * Tests a plain AMQP publisher, for which only the link identifies the destination as a topic and the messages do
+     * not.
+     */
     @Test
     void publisherWithoutJmsReachesSubscriptions() throws Exception {
         engine.create("plain", QueueAttributes.DEFAULT);
@@ -295,7 +301,7 @@ class SharedTopicTest {
         await().untilAsserted(() -> assertThat(topics.waiting(pushed)).containsExactly("in time"));
     }
 
-    /** As AMQP does by default: without asking that it be stored. */
+    /** Tests messages that are sent as non-persistent, which is the default in AMQP. */
     @ParameterizedTest
     @EnumSource(names = {"CORE", "AMQP"})
     void whatWasNotSentAsPersistentIsKeptForCmqAllTheSame(Protocol protocol) throws Exception {

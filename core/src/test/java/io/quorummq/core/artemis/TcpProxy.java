@@ -8,7 +8,10 @@ import java.net.Socket;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** Stands between a client and the engine. When it closes, both lose their connection without a word, as when the client is killed. */
+/**
+ * A TCP proxy between a client and the engine. Closing it drops both connections without a protocol-level close, as if
+ * the client had been killed.
+ */
 final class TcpProxy implements AutoCloseable {
     private final int target;
     private final ServerSocket entrance;
@@ -39,7 +42,7 @@ final class TcpProxy implements AutoCloseable {
             try {
                 carrying.carry();
             } catch (IOException cut) {
-                // as was meant
+                // Expected when the proxy is closed.
             }
         });
         thread.setDaemon(true);
@@ -54,7 +57,7 @@ final class TcpProxy implements AutoCloseable {
         }
     }
 
-    /** Moves bytes until its end is closed. */
+    /** A task that runs until its socket is closed. */
     @FunctionalInterface
     private interface Carrying {
         void carry() throws IOException;

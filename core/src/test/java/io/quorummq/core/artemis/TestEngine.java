@@ -47,7 +47,7 @@ import org.apache.activemq.artemis.jms.client.ActiveMQXAConnectionFactory;
 import org.apache.qpid.jms.JmsConnectionFactory;
 import org.awaitility.Awaitility;
 
-/** A real engine on real files in a temporary directory, on a free port. */
+/** A real engine for tests, with files in a temporary directory and an acceptor on a free port. */
 public final class TestEngine implements AutoCloseable {
     static final Credential CREDENTIAL = new Credential("AKIDengine", "secretKeyForTests");
     static final QueueName ORDERS = new QueueName("orders");
@@ -55,7 +55,7 @@ public final class TestEngine implements AutoCloseable {
     static final String PAGING = "<max-size-bytes>0</max-size-bytes><page-size-bytes>1M</page-size-bytes>";
 
     static {
-        // Other test classes share this JVM: what a thread of theirs dies of is no failure of this one.
+        // Other test classes share this JVM, so an uncaught exception in one of their threads must not fail this test.
         Awaitility.doNotCatchUncaughtExceptionsByDefault();
     }
 
@@ -88,17 +88,17 @@ public final class TestEngine implements AutoCloseable {
         this.engine = start();
     }
 
-    /** Messages in memory. */
+    /** Starts an engine that keeps messages in memory. */
     static TestEngine in(Path home) {
         return with(home, "");
     }
 
-    /** The same, by another clock than this machine's. */
+    /** Starts an engine that keeps messages in memory and uses the given clock instead of the system clock. */
     public static TestEngine by(InstantSource clock, Path home) {
         return with(home, "", EngineSettings.DEFAULT, clock);
     }
 
-    /** Every address pages from its first message on. */
+    /** Starts an engine in which every address pages from its first message. */
     static TestEngine paging(Path home) {
         return with(home, PAGING);
     }
@@ -111,12 +111,12 @@ public final class TestEngine implements AutoCloseable {
         return with(home, addressSettings, engineSettings, InstantSource.system());
     }
 
-    /** Goes by this clock, where the cluster's is asked. */
+    /** Starts an engine that uses the given clock as the cluster clock. */
     static TestEngine with(Path home, String addressSettings, EngineSettings engineSettings, InstantSource clock) {
         return new TestEngine(home, addressSettings, engineSettings, clock, UnaryOperator.identity());
     }
 
-    /** With a {@code broker.xml} that an operator has written on. */
+    /** Starts an engine whose {@code broker.xml} is modified by the given function. */
     static TestEngine edited(Path home, UnaryOperator<String> edit) {
         return edited(home, InstantSource.system(), edit);
     }
@@ -125,7 +125,10 @@ public final class TestEngine implements AutoCloseable {
         return new TestEngine(home, "", EngineSettings.DEFAULT, clock, edit);
     }
 
-    /** With these properties of {@code QueuePlugin}, as {@code key=value}, and with STOMP and MQTT. */
+    /**
+     * Starts an engine with STOMP and MQTT enabled and with the given {@code QueuePlugin} properties, each written as
+     * {@code key=value}.
+     */
     static TestEngine limited(Path home, String... properties) {
         var values = Arrays.stream(properties)
                 .map(property -> property.split("=", 2))
@@ -138,7 +141,7 @@ public final class TestEngine implements AutoCloseable {
                 xml -> xml.replace("CORE,AMQP", "CORE,AMQP,STOMP,MQTT"));
     }
 
-    /** Local files, unless a build runs the tests over another storage. */
+    /** Returns local storage, unless the build selects another storage for the tests. */
     private static Storage storage() {
         var other = System.getProperty("quorummq.test.storage");
         if (other == null) {
@@ -178,7 +181,7 @@ public final class TestEngine implements AutoCloseable {
         restart(() -> {});
     }
 
-    /** Is down while this happens. */
+    /** Restarts the engine and runs the action while it is stopped. */
     void restart(Runnable meanwhile) {
         close();
         meanwhile.run();
@@ -186,13 +189,13 @@ public final class TestEngine implements AutoCloseable {
         engine = start();
     }
 
-    /** Comes back with another {@code broker.xml}. */
+    /** Restarts the engine with a different {@code broker.xml}. */
     void restart(UnaryOperator<String> edited) {
         edit = edited;
         restart();
     }
 
-    /** Is down until after this time. */
+    /** Stops the engine and starts it again after the given time. */
     void restartAfter(Instant time) {
         close();
         await().atMost(Duration.ofSeconds(30)).until(() -> Instant.now().isAfter(time));
@@ -205,7 +208,7 @@ public final class TestEngine implements AutoCloseable {
         featureLevel = level;
     }
 
-    /** The credentials by their ids, which a test may change at any time. */
+    /** Returns the credentials keyed by ID. A test may modify the map at any time. */
     Map<String, Credential> credentials() {
         return credentials;
     }
@@ -214,7 +217,7 @@ public final class TestEngine implements AutoCloseable {
         return engine.broker();
     }
 
-    /** Only the test reports measurements to this alarm. */
+    /** Returns the memory alarm, to which only the test reports measurements. */
     MemoryAlarm alarm() {
         return alarm;
     }
@@ -229,7 +232,10 @@ public final class TestEngine implements AutoCloseable {
         return created;
     }
 
-    /** Artemis keeps the first message of an address in memory, and stops paging when an address has drained. */
+    /**
+     * Forces paging if the engine is configured for it. Artemis keeps the first message of an address in memory, and
+     * stops paging when an address has drained.
+     */
     private void pageFromNowOn() {
         if (settings.equals(PAGING)) {
             try {
@@ -265,7 +271,7 @@ public final class TestEngine implements AutoCloseable {
         return now(broker().receive(find(queue), max, wait));
     }
 
-    /** Deletes what was received; fails if a handle is not valid any more. */
+    /** Deletes a received message, and fails if its handle is no longer valid. */
     void delete(String queue, Delivery delivery) {
         var refused = now(broker().deleteLeased(find(queue), List.of(delivery.handle())));
         if (!refused.isEmpty()) {
@@ -273,7 +279,10 @@ public final class TestEngine implements AutoCloseable {
         }
     }
 
-    /** Receives and deletes until so many bodies have come, and what comes with the last of them. */
+    /**
+     * Receives and deletes messages until at least the given number have arrived, and returns their bodies, including
+     * the rest of the last batch.
+     */
     List<String> take(String queue, int atLeast) {
         var bodies = new ArrayList<String>();
         await().atMost(Duration.ofSeconds(30)).until(() -> {
@@ -286,7 +295,7 @@ public final class TestEngine implements AutoCloseable {
         return bodies;
     }
 
-    /** The queues in which delayed messages wait. */
+    /** Returns the bucket queues in which delayed messages wait. */
     public List<Queue> buckets() {
         var server = engine.server();
         return server.getPostOffice()
@@ -296,7 +305,7 @@ public final class TestEngine implements AutoCloseable {
                 .toList();
     }
 
-    /** What a crash at this moment would leave in the directory of an engine. */
+    /** Copies an engine's directory to simulate the files that a crash at this moment would leave. */
     static void copy(Path from, Path to) throws IOException {
         List<Path> files;
         try (var walk = Files.walk(from)) {
@@ -309,7 +318,7 @@ public final class TestEngine implements AutoCloseable {
         }
     }
 
-    /** Whether any message lies on a page. */
+    /** Returns whether any address has page files. */
     boolean hasPages() throws Exception {
         var paging = engine.server().getPagingManager();
         for (var address : paging.getStoreNames()) {
@@ -320,7 +329,7 @@ public final class TestEngine implements AutoCloseable {
         return false;
     }
 
-    /** The ids of all messages whose body has a file of its own. */
+    /** Returns the IDs of all large messages, whose bodies are stored in separate files. */
     Set<Long> largeBodies() throws Exception {
         var ids = new HashSet<Long>();
         engine.server().getStorageManager().recoverLargeMessagesOnFolder(ids);
@@ -343,7 +352,7 @@ public final class TestEngine implements AutoCloseable {
         return broker().find(ORDERS).orElseThrow();
     }
 
-    /** The gate of queue orders, to look at what no caller sees. */
+    /** Returns the queue named orders, for inspecting state that callers cannot see. */
     GateQueue gate() {
         return gate(ORDERS.value());
     }
@@ -352,7 +361,7 @@ public final class TestEngine implements AutoCloseable {
         return (GateQueue) engine.server().locateQueue(queue);
     }
 
-    /** Rewrites the journal, as it is rewritten when most of its records are dead. */
+    /** Compacts the journal, as Artemis does when most of its records are obsolete. */
     void compact() throws Exception {
         engine.server().getStorageManager().getMessageJournal().scheduleCompactAndBlock(30_000);
     }

@@ -30,7 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/** The topics of an engine, for a caller who may do everything. */
+/** Provides access to the topics of a test engine as a caller with all permissions. */
 record TestTopics(TestEngine engine) {
     Topics domain() {
         return new Topics(
@@ -60,7 +60,7 @@ record TestTopics(TestEngine engine) {
         return now(domain().create(new TopicName(topic), OptionalInt.empty(), filterType, false));
     }
 
-    /** To a queue, which gets what has one of these tags; without tags all. */
+    /** Subscribes a queue to messages that have any of the given tags, or to all messages if no tags are given. */
     Subscription subscribe(String topic, String name, String queue, String... tags) {
         return subscribe(topic, name, queue, new SubscriptionFilter.ByTags(new Tags(List.of(tags))));
     }
@@ -69,7 +69,7 @@ record TestTopics(TestEngine engine) {
         return subscribe(topic, name, new Target.OfQueue(new QueueName(queue)), filter);
     }
 
-    /** Nobody pushes what it gets. */
+    /** Creates a push subscription whose messages are never actually posted. */
     Subscription subscribeHttp(String topic, String name) {
         var target = new Target.OfHttp(
                 URI.create("http://receiver.example/" + name),
@@ -92,11 +92,11 @@ record TestTopics(TestEngine engine) {
         return now(domain().publish(new TopicName(topic), List.of(message))).get(0);
     }
 
-    /** What waits to be pushed. */
+    /** Returns the bodies of the messages that wait to be pushed. */
     List<String> waiting(Subscription subscription) throws Exception {
         var queue = engine.engine().server().locateQueue("quorummq.push." + subscription.id());
-        // A browser does not see what the queue's executor has yet to take in; flushExecutor() returns at once if that
-        // has not begun.
+        // A browser does not see messages that the queue's executor has not added yet, and flushExecutor() returns
+        // immediately if that task has not started.
         now(CompletableFuture.supplyAsync(() -> true, queue.getExecutor()));
         var texts = new ArrayList<String>();
         try (var messages = queue.browserIterator()) {

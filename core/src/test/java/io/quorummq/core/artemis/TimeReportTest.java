@@ -16,7 +16,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a broker says of its delayed messages and leases. */
+/** Tests the broker's statistics on delayed messages and leases. */
 final class TimeReportTest {
     private static final Duration PATIENCE = Duration.ofSeconds(15);
     private static final Duration DAY = Duration.ofDays(1);
@@ -71,7 +71,7 @@ final class TimeReportTest {
 
             clock.advance(Duration.ofMinutes(30).minusSeconds(10));
 
-            // its bucket is opened twenty seconds ahead, and is in no horizon of the index from then on
+            // Its bucket is opened twenty seconds early, and the index no longer counts it in any horizon after that.
             await().atMost(PATIENCE).until(() -> figures(engine).delayed(Horizon.MINUTE) == 1);
             await().atMost(PATIENCE)
                     .untilAsserted(() -> assertThat(figures(engine).untilNext())

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One publish reaches every subscription that its tags match, whatever it is that subscribed. */
+/** Tests that a publish reaches every subscription whose tags match, regardless of the kind of subscription. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class TopicTest {
     private Path home;
@@ -125,7 +125,7 @@ class TopicTest {
         topics.subscribe("lasting", "to-queue", "kept", "a");
         var pushed = topics.subscribeHttp("lasting", "hook");
         topics.publish("lasting", "before", "a");
-        var declared = topics.create("DLQ"); // which broker.xml has as a queue
+        var declared = topics.create("DLQ"); // broker.xml declares this name as a queue.
 
         engine.restart();
         topics.publish("lasting", "after", "a");
@@ -149,7 +149,7 @@ class TopicTest {
         now(topics.domain().delete(gone));
         now(topics.domain().unsubscribe(topic, ended.name()));
         now(topics.domain().unsubscribe(topic, new SubscriptionName("to-queue")));
-        // as if the node had died between making the queue and storing the subscription
+        // Simulates a crash between creating the queue and storing the subscription.
         engine.engine()
                 .server()
                 .createQueue(QueueConfiguration.of("quorummq.push.subsc-unborn")

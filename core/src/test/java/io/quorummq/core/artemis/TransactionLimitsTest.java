@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The limits on the number and the memory of open transactions. */
+/** Tests the limits on the number and the memory usage of open transactions. */
 @Timeout(120)
 final class TransactionLimitsTest {
     @TempDir

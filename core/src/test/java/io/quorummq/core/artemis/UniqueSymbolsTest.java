@@ -12,7 +12,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** Proton's table of symbols belongs to the process. */
+/**
+ * Tests eviction from Proton's symbol table. The test is isolated because that table is shared by the whole process.
+ */
 @Isolated
 final class UniqueSymbolsTest {
     @Test

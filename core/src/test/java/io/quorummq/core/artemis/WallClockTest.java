@@ -11,7 +11,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A machine whose clock is an hour ahead of the cluster's does not let anything out early. */
+/** Tests that a node whose wall clock is an hour ahead of the cluster clock does not deliver delayed messages early. */
 final class WallClockTest {
     private static final Duration HOUR = Duration.ofHours(1);
 
@@ -20,7 +20,8 @@ final class WallClockTest {
         var behind = Clock.offset(Clock.systemUTC(), HOUR.negated());
         try (var engine = TestEngine.by(behind, home)) {
             engine.create("delayed", QueueAttributes.DEFAULT);
-            engine.sendTo("delayed", "by CMQ", Duration.ofSeconds(100)); // waits in memory, so in the journal
+            // This message waits in memory and is therefore stored in the journal.
+            engine.sendTo("delayed", "by CMQ", Duration.ofSeconds(100));
 
             engine.restart();
 

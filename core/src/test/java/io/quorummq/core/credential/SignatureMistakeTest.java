@@ -39,7 +39,7 @@ final class SignatureMistakeTest {
     void anotherHashThanTheRequestSaysIsNamed() {
         parameters.put("SignatureMethod", "HmacSHA256");
         var text = new SignedRequest("POST", "broker:8080", parameters).textToSign(PATH, SignedRequest.LeftOut.NOTHING);
-        // signed by SHA-1, whatever the parameter says
+        // Signs with SHA-1 regardless of the parameter.
         parameters.put("Signature", sha1(text));
 
         assertThat(explained()).startsWith("the key is correct, but the request was signed with a different algorithm");

@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** One recorded request of a real client with its signature; the other schemes in the file belong to other APIs. */
+/**
+ * One recorded request of a real client together with its signature. The other schemes in the file belong to other
+ * APIs.
+ */
 record SignatureVector(Map<String, String> members, Map<String, String> parameters) {
     private static final String FILE = "/cmq-signature-vectors.json";
 

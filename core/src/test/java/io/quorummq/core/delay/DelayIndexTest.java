@@ -7,7 +7,7 @@ import io.quorummq.core.delay.Wheel.Bucket;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What lies in the buckets, and which of them is urgent. */
+/** Tests the counts of bucket contents and the order in which buckets are scanned. */
 final class DelayIndexTest {
     private static final long NOW = 1_800_000_000_000L;
     private static final Bucket MINUTE = Wheel.place(NOW + 60_000, NOW);

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Where a message waits, and when its bucket has to be looked at. */
+/** Tests the assignment of messages to buckets and the times at which buckets are scanned. */
 final class WheelTest {
     private static final long NOON = Instant.parse("2026-03-01T12:00:30Z").toEpochMilli();
 
@@ -39,7 +39,7 @@ final class WheelTest {
         assertThat(Wheel.bucket(name)).isEmpty();
     }
 
-    /** The promises that movers rely on, for any time and any delay. */
+    /** Checks the guarantees that the code that moves messages relies on, for random times and delays. */
     @Test
     void everyMessageGoesDownRingByRingAndIsLookedAtInTime() {
         var seed = TestSeed.get();
@@ -54,7 +54,7 @@ final class WheelTest {
             var bucket = Wheel.place(due, sent);
             var moves = 0;
             while (!bucket.isFine()) {
-                // at the earliest: when the bucket is looked at because of the first message that can lie in it
+                // The earliest scan is the one for the first message that the bucket can hold.
                 var firstOfBucket =
                         due - Math.floorMod(due, bucket.ring().width().toMillis());
                 var visit = Math.max(sent, bucket.visitAt(firstOfBucket));

@@ -19,7 +19,7 @@ final class TextFileTest {
     @TempDir
     private Path directory = Path.of("");
 
-    /** The mark is the character U+FEFF, however it is encoded. */
+    /** The byte order mark is the character U+FEFF in every encoding. */
     @ParameterizedTest
     @CsvSource({
         "UTF-8, key=Grüße 队列", "UTF-8, \uFEFFkey=Grüße 队列", "UTF-16LE, \uFEFFkey=Grüße 队列",

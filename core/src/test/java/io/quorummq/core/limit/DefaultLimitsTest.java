@@ -10,9 +10,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The keys of the resource limits, and the defaults that follow from the heap. */
+/** Tests the keys of the resource limits and the defaults that are derived from the heap size. */
 final class DefaultLimitsTest {
-    /** What the serial collector reports as the maximum for {@code -Xmx512m}. */
+    /** The maximum heap that the serial collector reports for {@code -Xmx512m}. */
     private static final MemoryBudget BUDGET = new MemoryBudget(494L << 20);
 
     @ParameterizedTest

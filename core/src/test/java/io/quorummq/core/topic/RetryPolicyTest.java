@@ -10,7 +10,7 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** When a message is pushed again, as CMQ's documents say it. */
+/** Tests the push retry schedules against CMQ's documentation. */
 class RetryPolicyTest {
     private final long seed = TestSeed.get();
     private final Random random = new Random(seed);

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Which messages a subscription gets, as CMQ's documents say it. */
+/** Tests the matching of subscription filters against CMQ's documentation. */
 class SubscriptionFilterTest {
     @ParameterizedTest
     @CsvSource(textBlock = """
@@ -44,7 +44,7 @@ class SubscriptionFilterTest {
         assertThat(new BindingKey(pattern).matches(key)).isEqualTo(matches);
     }
 
-    /** A naive search would try 2^15 ways; JMS publishers may send any key. */
+    /** A naive search would try 2^15 combinations, and JMS publishers may send any key. */
     @Test
     void noKeyTakesLong() {
         var pattern = new BindingKey(String.join(".", Collections.nCopies(16, "#")));

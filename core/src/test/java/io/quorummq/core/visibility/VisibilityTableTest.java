@@ -232,7 +232,7 @@ class VisibilityTableTest {
         return new Lease(1000 + id, id, true, handle, until, 1, 1);
     }
 
-    /** The same promises, kept by looking at everything every time. */
+    /** A reference model with the same contract, which scans all entries for every operation. */
     private static final class Model {
         private static final class Known {
             private @Nullable Lease lease;

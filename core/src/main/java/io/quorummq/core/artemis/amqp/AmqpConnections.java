@@ -17,7 +17,10 @@ import org.apache.activemq.artemis.protocol.amqp.broker.ActiveMQProtonRemotingCo
 import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 import org.jspecify.annotations.Nullable;
 
-/** Gives every new AMQP connection our handlers, which come after Artemis' own at each event. */
+/**
+ * Installs QuorumMQ's event handlers on every new AMQP connection. For each event, they run after Artemis' own
+ * handlers.
+ */
 public final class AmqpConnections implements ActiveMQServerConnectionPlugin {
     private final BiConsumer<ServerConsumer, MessageReference> refusals;
     private final Duration coalescing;
@@ -26,8 +29,10 @@ public final class AmqpConnections implements ActiveMQServerConnectionPlugin {
     private final Semaphore busyConnections;
 
     /**
-     * @param refusals learns which messages a consumer gives back and does not want again
-     * @param coalescing how often a client that streams is read; zero: at once
+     * Creates the plugin.
+     *
+     * @param refusals is notified when a consumer rejects a message and does not want it redelivered
+     * @param coalescing the interval between reads from a streaming client, or zero to read immediately
      */
     public AmqpConnections(
             BiConsumer<ServerConsumer, MessageReference> refusals,

@@ -6,8 +6,8 @@ import org.apache.activemq.artemis.protocol.amqp.proton.handler.ProtonHandler;
 import org.apache.qpid.proton.engine.EndpointState;
 
 /**
- * Ends a connection whose SASL frames cannot be read. Artemis would offer the rest of its bytes to the failed parser for ever, on a
- * thread that other connections share.
+ * Closes a connection whose SASL frames cannot be parsed. Artemis would keep feeding the remaining bytes to the failed
+ * parser forever, on a thread that other connections share.
  */
 final class BrokenHandshake implements Runnable {
     private final ActiveMQProtonRemotingConnection connection;
@@ -18,7 +18,7 @@ final class BrokenHandshake implements Runnable {
         handler = connection.getAmqpConnection().getHandler();
     }
 
-    /** After each part that was read, until the connection is open. */
+    /** Checks for a parse failure. Runs after each read until the connection is open. */
     @Override
     public void run() {
         var transport = handler.getTransport();

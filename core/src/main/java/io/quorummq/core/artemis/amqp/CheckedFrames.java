@@ -14,7 +14,7 @@ import org.apache.qpid.proton.engine.Transport;
 import org.apache.qpid.proton.engine.impl.TransportImpl;
 import org.jspecify.annotations.Nullable;
 
-/** Checks each frame of a connection before Proton decodes it. An unsafe frame closes the connection. */
+/** An AMQP decoder that validates each frame before Proton decodes it. An unsafe frame closes the connection. */
 final class CheckedFrames extends DecoderImpl {
     private static final VarHandle DECODER = PrivateField.of(TransportImpl.class, "_decoder", DecoderImpl.class);
     private static final VarHandle ENCODER = PrivateField.of(TransportImpl.class, "_encoder", EncoderImpl.class);
@@ -25,7 +25,10 @@ final class CheckedFrames extends DecoderImpl {
         this.decoder = decoder;
     }
 
-    /** To be called before the first byte is read, which is when the transport gives its decoder to the frame parser. */
+    /**
+     * Installs the decoder. Must be called before the first byte is read, because that is when the transport passes its
+     * decoder to the frame parser.
+     */
     static void install(Transport transport) {
         SymbolCache.install((EncoderImpl) ENCODER.get((TransportImpl) transport));
         SymbolCache.limit();

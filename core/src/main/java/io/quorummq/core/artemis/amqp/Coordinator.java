@@ -16,8 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The link by which a client begins and decides transactions. What is undecided when it closes is rolled back (AMQP 1.0, 4.2); Artemis
- * keeps it until the connection ends, and with it the messages that were received in it.
+ * Handles the coordinator link on which an AMQP client declares and discharges transactions. Transactions that are
+ * still open when the link closes are rolled back (AMQP 1.0, 4.2). Artemis would keep them, and the messages received
+ * in them, until the connection closes.
  */
 final class Coordinator implements ProtonDeliveryHandler {
     private static final Logger LOG = LoggerFactory.getLogger(Coordinator.class);
@@ -43,7 +44,7 @@ final class Coordinator implements ProtonDeliveryHandler {
         }
     }
 
-    /** The transaction that was declared last, unless it is decided. */
+    /** Returns the most recently declared transaction that has not been discharged. */
     Optional<ProtonTransactionImpl> latest() {
         return undecided.isEmpty() ? Optional.empty() : Optional.of(undecided.get(undecided.size() - 1));
     }
@@ -67,7 +68,7 @@ final class Coordinator implements ProtonDeliveryHandler {
         close(true);
     }
 
-    /** Unless the connection has ended meanwhile, and has done it. */
+    /** Rolls back the transaction, unless the connection has closed in the meantime and already done so. */
     private void rollBack(ProtonTransactionImpl transaction) {
         if (transaction.isDischarged()) {
             return;

@@ -24,12 +24,15 @@ import org.apache.qpid.proton.engine.Sender;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends a consumer its messages, and ends a drain when the credit is used up or the queue has nothing more for it (AMQP 1.0,
- * 2.6.7). Artemis ends it after one round of deliveries, which also ends at a large message, at a full connection, and where the
- * next messages are on a page.
+ * Sends messages to an AMQP consumer and completes a drain only when the credit is used up or the queue has no more
+ * messages for the consumer (AMQP 1.0, 2.6.7). Artemis completes a drain after one delivery round, but a round also
+ * ends at a large message, when the connection is not writable, and when the next messages are paged.
  */
 final class DrainingSender extends ProtonServerSenderContext {
-    /** After so many rounds without a message the rest is for others: a queue asks for credit before it looks at the selector. */
+    /**
+     * The number of rounds without a delivery after which the remaining messages are assumed to be for other consumers.
+     * This is needed because a queue checks for credit before it evaluates the selector.
+     */
     private static final int FRUITLESS_ROUNDS_MAX = 1_000;
 
     private final BiConsumer<ServerConsumer, MessageReference> refusals;
@@ -55,7 +58,7 @@ final class DrainingSender extends ProtonServerSenderContext {
     public int deliverMessage(MessageReference ref, ServerConsumer consumer) throws Exception {
         var delivered = super.deliverMessage(ref, consumer);
         if (ref instanceof ShownReference shown && shown.isWorthReleasing()) {
-            connection.runNow(shown::release); // runs after the write, on the same thread
+            connection.runNow(shown::release); // Runs after the write, on the same thread.
         }
         return delivered;
     }
@@ -108,7 +111,10 @@ final class DrainingSender extends ProtonServerSenderContext {
                 || (state instanceof Modified modified && Boolean.TRUE.equals(modified.getUndeliverableHere()));
     }
 
-    /** Whether the client has accepted messages in a transaction that it has not decided; Qpid JMS does so before it hands them out. */
+    /**
+     * Returns whether the client has accepted messages in a transaction that is still open. Qpid JMS does this before
+     * it passes messages to the application.
+     */
     boolean isInTransaction() {
         var last = transaction;
         return last != null && !last.isDischarged();
@@ -124,14 +130,14 @@ final class DrainingSender extends ProtonServerSenderContext {
         }
     }
 
-    /** One round: what lies on pages is read first, on the thread that delivers. */
+    /** Runs one delivery round. Paged messages are read first, on the delivery thread. */
     private void deliver() {
         var queue = getBrokerConsumer().getQueue();
         isMoreLikely = false;
         creditBefore = sender.getCredit();
         queue.forceDelivery();
         if (getBrokerConsumer().isBrowseOnly()) {
-            getBrokerConsumer().promptDelivery(); // a browser goes through the queue by itself
+            getBrokerConsumer().promptDelivery(); // A browser iterates over the queue on its own.
         }
         queue.getExecutor().execute(() -> queue.getExecutor().execute(() -> connection.runNow(this::afterRound)));
     }
@@ -153,13 +159,17 @@ final class DrainingSender extends ProtonServerSenderContext {
 
     private void drained() {
         isDraining = false;
-        connection.instantFlush(); // Proton would write the end ahead of transfers that do not fit into its buffer
+        // Flush first, or Proton would write the drain response ahead of transfers that do not fit into its buffer.
+        connection.instantFlush();
         sender.drained();
         connection.instantFlush();
         super.onFlow(sender.getCredit(), false);
     }
 
-    /** Asked for each message that is there, so a round was the last one only if nobody asked. */
+    /**
+     * Records that the queue has more messages. The queue calls this for each available message, so a round is the last
+     * one only if this was not called.
+     */
     @Override
     public boolean hasCredits() {
         isMoreLikely = true;

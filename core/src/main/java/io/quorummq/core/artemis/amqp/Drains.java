@@ -15,7 +15,7 @@ import org.apache.activemq.artemis.protocol.amqp.proton.handler.EventHandler;
 import org.apache.qpid.proton.engine.Link;
 import org.apache.qpid.proton.engine.Sender;
 
-/** Lets {@link DrainingSender}s serve the consumers of a connection. */
+/** Opens the consumer links of an AMQP connection with {@link DrainingSender}s. */
 final class Drains implements EventHandler {
     private final AMQPConnectionContext connection;
     private final BiConsumer<ServerConsumer, MessageReference> refusals;
@@ -25,7 +25,7 @@ final class Drains implements EventHandler {
         this.refusals = refusals;
     }
 
-    /** Artemis asks a link how it is to be opened before it does so by itself. */
+    /** Attaches a link initializer, which Artemis runs instead of opening the link itself. */
     @Override
     public void onInit(Link link) {
         if (link instanceof Sender sender && !isOfAnotherBroker(link)) {

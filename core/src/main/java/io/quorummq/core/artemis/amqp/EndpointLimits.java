@@ -27,13 +27,14 @@ import org.apache.qpid.proton.engine.Session;
 
 /**
  * Counts the sessions, links and transactions of one AMQP connection, and reports every exceeded limit as
- * {@code amqp:resource-limit-exceeded}. An endpoint counts until the client has closed it, because Proton keeps it that long.
+ * {@code amqp:resource-limit-exceeded}. An endpoint counts until the client has closed it, because Proton keeps it that
+ * long.
  *
- * <p>Qpid JMS hangs if the broker ends a session that has just begun. A session that does not fit therefore stays open without being
- * counted, and its links are rejected until it fits.
+ * <p>Qpid JMS hangs if the broker ends a session that has just begun. A session that exceeds the limit therefore stays
+ * open without being counted, and its links are rejected until there is capacity for it.
  */
 final class EndpointLimits implements EventHandler {
-    /** A connection that has more sessions that do not fit is closed. */
+    /** The maximum number of sessions over the limit. A connection that opens more is closed. */
     private static final int UNCOUNTED_SESSIONS_MAX = 10;
 
     private final AMQPConnectionContext connection;
@@ -89,11 +90,14 @@ final class EndpointLimits implements EventHandler {
         return links;
     }
 
-    /** Replaces what the handlers before this one would do to open the link. */
+    /**
+     * Counts a new link. If a limit is exceeded, replaces the link initializer set by earlier handlers with one that
+     * rejects the link.
+     */
     @Override
     public void onInit(Link link) {
         if (link.getLocalState() != EndpointState.UNINITIALIZED) {
-            return; // the broker has opened it
+            return; // The broker opened this link itself.
         }
         if (!isOpen(link.getSession().getConnection())) {
             usage.countRejection();
@@ -121,7 +125,10 @@ final class EndpointLimits implements EventHandler {
         correctCondition(link);
     }
 
-    /** Artemis reports what it does not expect as an internal error. */
+    /**
+     * Replaces the error condition if it reports an exceeded limit. Artemis reports all unexpected exceptions as
+     * internal errors.
+     */
     private static boolean correctCondition(Endpoint endpoint) {
         var text = String.valueOf(endpoint.getCondition().getDescription());
         var start = text.indexOf(Limit.ERROR_PREFIX);
@@ -152,7 +159,7 @@ final class EndpointLimits implements EventHandler {
         }
     }
 
-    /** Artemis would keep a producer that is detached without being closed until its session ends. */
+    /** Removes a producer that is detached without being closed. Artemis would keep it until its session ends. */
     @Override
     public void onRemoteDetach(Link link) {
         if (link instanceof Receiver receiver && link.getContext() instanceof ProtonAbstractReceiver producer) {
@@ -177,7 +184,7 @@ final class EndpointLimits implements EventHandler {
         releaseAll();
     }
 
-    /** Called on the connection's thread when it has closed. */
+    /** Releases all counted resources. Called on the connection's thread after the connection has closed. */
     void releaseAll() {
         isClosed = true;
         List.copyOf(counted.keySet()).forEach(this::onRemoteClose);

@@ -19,14 +19,15 @@ import org.apache.qpid.proton.engine.impl.TransportImpl;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sizes the buffers of one AMQP connection by its traffic. Proton would keep two buffers of the maximum frame size for every
- * connection, 256 KB, although it handles frames that are larger than its buffers. All methods run on the connection's thread.
+ * Sizes the buffers of one AMQP connection according to its traffic. Proton would keep two buffers of the maximum frame
+ * size (256 KB) for every connection, although it can handle frames that are larger than its buffers. All methods run
+ * on the connection's thread.
  */
 final class FrameBuffers implements EventHandler {
     private static final int SMALL_BYTES = 4 << 10;
     private static final int LARGE_BYTES = 64 << 10;
 
-    /** Both large buffers, and the one in which frames are encoded. */
+    /** The memory of a busy connection: both large buffers, plus the buffer in which frames are encoded. */
     private static final int BUSY_CONNECTION_BYTES = 4 * LARGE_BYTES;
 
     /** A connection with this many deliveries and writes in an interval is busy. */
@@ -50,11 +51,11 @@ final class FrameBuffers implements EventHandler {
     private boolean isBusy;
     private int events;
 
-    /** Must be called before the transport has processed anything. */
+    /** Creates the handler. Must be called before the transport has processed anything. */
     FrameBuffers(Transport transport, Channel channel, Semaphore busyConnections) {
         this.channel = channel;
         this.busyConnections = busyConnections;
-        transport.capacity(); // creates the parser and the output, without their buffers
+        transport.capacity(); // Creates the parser and the output processor without allocating their buffers.
         this.parser = PrivateField.get(PARSER, transport);
         this.output = PrivateField.get(OUTPUT, transport);
         this.encoded = (FrameWriterBuffer) PrivateField.get(WRITER_BUFFER, PrivateField.get(WRITER, transport));
@@ -62,7 +63,7 @@ final class FrameBuffers implements EventHandler {
         resize(SMALL_BYTES);
     }
 
-    /** One permit for each connection that may have large buffers at the same time. */
+    /** Returns a semaphore that limits how many connections can have large buffers at the same time. */
     static Semaphore busyConnections(MemoryBudget budget) {
         return new Semaphore((int) budget.count(MemoryBudget.Share.CONNECTIONS, 8L * BUSY_CONNECTION_BYTES));
     }
@@ -85,7 +86,8 @@ final class FrameBuffers implements EventHandler {
             events = 0;
             isBusy = busyConnections.tryAcquire();
             if (isBusy) {
-                channel.eventLoop().execute(() -> resize(LARGE_BYTES)); // not while Proton uses the buffers
+                // Deferred, because Proton is using the buffers now.
+                channel.eventLoop().execute(() -> resize(LARGE_BYTES));
                 Unattended.after(channel.eventLoop(), INTERVAL, this::review);
             }
         }
@@ -103,7 +105,7 @@ final class FrameBuffers implements EventHandler {
         }
     }
 
-    /** Returns false, and changes nothing, if a buffer holds data. */
+    /** Replaces the input and output buffers. Returns false and changes nothing if a buffer holds data. */
     private boolean resize(int bytes) {
         if (holdsData((ByteBuffer) INPUT_BUFFER.get(parser))
                 || holdsData((ByteBuffer) PrivateField.get(outputBuffer, output))) {
@@ -121,7 +123,7 @@ final class FrameBuffers implements EventHandler {
         return buffer != null && buffer.position() > 0;
     }
 
-    /** This buffer grows to the largest burst of frames, and Proton never shrinks it. */
+    /** Shrinks the encoding buffer, which grows to the largest burst of frames and which Proton never shrinks. */
     private void trimEncoded() {
         if (encoded.position() == 0 && encoded.array().length > SMALL_BYTES) {
             ARRAY.set(encoded, new byte[FrameWriterBuffer.DEFAULT_CAPACITY]);

@@ -6,11 +6,12 @@ import org.apache.activemq.artemis.protocol.amqp.proton.handler.EventHandler;
 import org.apache.qpid.proton.engine.Connection;
 
 /**
- * A client that wants to notice soon when the broker falls silent is itself missed as soon, so that what it had fetched ahead goes to
- * others. All other clients keep the time that the acceptor gives them.
+ * Shortens the broker's idle timeout to match that of an AMQP client. A client that wants to detect a dead broker
+ * quickly is itself detected as dead just as quickly, so its prefetched messages are redelivered to other consumers.
+ * All other clients keep the acceptor's idle timeout.
  */
 final class IdleTimeouts implements EventHandler {
-    /** Below this a busy machine would be taken for one that is gone. */
+    /** The minimum idle timeout. With a shorter one, a busy machine would be mistaken for a dead one. */
     private static final int MILLIS_MIN = 5_000;
 
     private final AMQPConnectionContext connection;
@@ -19,12 +20,15 @@ final class IdleTimeouts implements EventHandler {
         this.connection = connection;
     }
 
-    /** Our own open, which tells the client how often we want to hear of it, is written after this. */
+    /**
+     * Adjusts the idle timeout. The broker's open frame, which announces the timeout to the client, is written after
+     * this.
+     */
     @Override
     public void onRemoteOpen(Connection opened) {
         var transport = connection.getHandler().getTransport();
         var announced = transport.getRemoteIdleTimeout();
-        // both sides announce half of what they bear
+        // Each side announces half of its actual timeout.
         var wanted = Math.max(MILLIS_MIN, 2L * announced);
         if (announced > 0 && wanted < transport.getIdleTimeout()) {
             transport.setIdleTimeout((int) wanted);

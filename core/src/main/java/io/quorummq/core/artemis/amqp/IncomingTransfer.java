@@ -22,9 +22,12 @@ import org.apache.qpid.proton.engine.Receiver;
 import org.apache.qpid.proton.engine.impl.DeliveryImpl;
 import org.jspecify.annotations.Nullable;
 
-/** Checks a message from an AMQP client before Artemis decodes it. */
+/** Validates a message from an AMQP client before Artemis decodes it. */
 final class IncomingTransfer {
-    /** More than a journal record can hold with the default buffer size. */
+    /**
+     * The maximum size of the sections before the body. This is more than a journal record can hold with the default
+     * buffer size.
+     */
     private static final int HEAD_BYTES_MAX = 1 << 20;
 
     private static final VarHandle RECEIVED =
@@ -33,9 +36,9 @@ final class IncomingTransfer {
     private IncomingTransfer() {}
 
     /**
-     * The reader for a message: the selected one if the message is safe, or one that rejects it.
+     * Returns the selected reader if the message is safe, or otherwise a reader that rejects it.
      *
-     * @return null while the sections before the body have not arrived completely
+     * @return the reader, or null if the sections before the body have not fully arrived
      */
     static @Nullable MessageReader reader(
             ProtonAbstractReceiver link, Delivery delivery, @Nullable MessageReader selected, Runnable closeReader) {
@@ -57,18 +60,18 @@ final class IncomingTransfer {
         return new RejectingReader(link, UnsafeMessages.rejection(reason), closeReader);
     }
 
-    /** Checks a message whose body Artemis decodes too; throws {@link UnsafeEncodingException}. */
+    /** Validates a message whose body Artemis also decodes. Throws {@link UnsafeEncodingException} if it is unsafe. */
     static void checkWhole(Delivery delivery) {
         AmqpEncoding.checkBody(received(delivery));
     }
 
-    /** A view of the bytes that have arrived; Proton has no method that does not consume them. */
+    /** Returns a view of the bytes received so far. Proton has no method that reads them without consuming them. */
     private static ReadableBuffer received(Delivery delivery) {
         var received = (CompositeReadableBuffer) RECEIVED.get((DeliveryImpl) delivery);
         return received == null ? ReadableBuffer.ByteBufferReader.allocate(0) : received.duplicate();
     }
 
-    /** Discards a message and rejects it when it has ended. The link stays open. */
+    /** A reader that discards a message and rejects it after its last frame. The link stays open. */
     private record RejectingReader(ProtonAbstractReceiver link, ActiveMQException error, Runnable closeReader)
             implements MessageReader {
         @Override

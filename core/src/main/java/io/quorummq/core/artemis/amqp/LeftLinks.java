@@ -7,11 +7,16 @@ import org.apache.qpid.proton.amqp.messaging.Source;
 import org.apache.qpid.proton.engine.EndpointState;
 import org.apache.qpid.proton.engine.Sender;
 
-/** What it means for the messages of a consumer that its link has ended; Artemis closes it alike whatever the reason was. */
+/**
+ * Decides whether the end of an AMQP consumer's link counts as a failed delivery. Artemis closes the consumer in the
+ * same way regardless of why the link ended.
+ */
 public final class LeftLinks {
     private LeftLinks() {}
 
-    /** Whether the client vanished while it may have been working on the first message that it had not accepted. */
+    /**
+     * Returns whether the client disconnected abruptly while it may have been processing its first unaccepted message.
+     */
     public static boolean failedAtFirst(ProtonServerSenderContext context) {
         var link = context.getSender();
         return isOpen(link)
@@ -25,7 +30,10 @@ public final class LeftLinks {
                 && link.getSession().getConnection().getRemoteState() == EndpointState.ACTIVE;
     }
 
-    /** What the client said becomes of messages that it leaves unsettled (AMQP 1.0, 3.5.3): Qpid JMS says that their delivery failed. */
+    /**
+     * Returns whether the link's default outcome for unsettled messages (AMQP 1.0, 3.5.3) marks their delivery as
+     * failed, as it does for Qpid JMS.
+     */
     private static boolean countsFailures(Sender link) {
         return link.getRemoteSource() instanceof Source source
                 && source.getDefaultOutcome() instanceof Modified outcome

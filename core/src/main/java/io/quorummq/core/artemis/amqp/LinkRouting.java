@@ -25,7 +25,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Has a message remember whether it is for a queue or for a topic: of an AMQP message its sender's link may decide that. */
+/**
+ * Records on each message whether it is addressed to a queue or a topic. For an AMQP message, the producer's link can
+ * determine the routing type.
+ */
 public final class LinkRouting implements EventHandler {
     private static final Logger LOG = LoggerFactory.getLogger(LinkRouting.class);
 
@@ -37,7 +40,7 @@ public final class LinkRouting implements EventHandler {
         this.connection = connection;
     }
 
-    /** Whether the message goes to queues or to topics; null where nobody said so. */
+    /** Returns the routing type of a message, or null if neither the message nor its link specifies one. */
     public static @Nullable RoutingType of(Message message) {
         return message.getUserContext(LinkRouting.class) instanceof RoutingType decided
                 ? decided
@@ -54,8 +57,8 @@ public final class LinkRouting implements EventHandler {
     }
 
     /**
-     * Has an address serve a consumer of queues or of topics, as its link says, that has served the others alone so far: Artemis would
-     * refuse the consumer, though it lets producers have both.
+     * Adds the routing type that a consumer's link requests to an address that so far has only the other type. Artemis
+     * would reject the consumer, although it allows producers to use both types.
      */
     static void offer(Link link, AMQPSessionCallback session) throws Exception {
         if (!(link.getRemoteSource() instanceof Source source) || source.getAddress() == null || source.getDynamic()) {

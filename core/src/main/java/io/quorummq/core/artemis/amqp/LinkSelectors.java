@@ -13,10 +13,10 @@ import org.apache.qpid.proton.amqp.messaging.Source;
 import org.apache.qpid.proton.amqp.messaging.TerminusDurability;
 import org.apache.qpid.proton.engine.Link;
 
-/** Rewrites the selectors of AMQP consumers before Artemis opens their links, which is when it parses them. */
+/** Rewrites the selectors of AMQP consumers before Artemis opens their links and parses the selectors. */
 final class LinkSelectors implements EventHandler {
     @Override
-    @SuppressWarnings("unchecked") // proton-j's filters have no type
+    @SuppressWarnings("unchecked") // The filter map of proton-j is a raw type.
     public void onInit(Link link) {
         if (!(link.getRemoteSource() instanceof Source source)) {
             return;
@@ -33,7 +33,10 @@ final class LinkSelectors implements EventHandler {
         }
     }
 
-    /** Artemis makes a durable subscription anew whose selector is not the one that is stored. */
+    /**
+     * Returns whether the source is a durable subscription. Artemis recreates a durable subscription if its selector
+     * differs from the stored one.
+     */
     private static boolean isSubscription(Source source) {
         return source.getDurable() != null && source.getDurable() != TerminusDurability.NONE;
     }

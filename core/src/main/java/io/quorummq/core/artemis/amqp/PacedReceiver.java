@@ -19,7 +19,10 @@ import org.apache.qpid.proton.engine.Delivery;
 import org.apache.qpid.proton.engine.Receiver;
 import org.jspecify.annotations.Nullable;
 
-/** Takes the messages of one sender, who gets little credit at a time where a rate binds it, and none while it is ahead of that. */
+/**
+ * Receives messages from one AMQP producer and enforces rate limits through link credit. A rate-limited producer gets a
+ * small amount of credit at a time, and none while it exceeds the rate.
+ */
 final class PacedReceiver extends ProtonServerReceiverContext {
     private final Function<@Nullable SimpleString, SendRates> rates;
     private final @Nullable AmqpInput input;
@@ -36,7 +39,7 @@ final class PacedReceiver extends ProtonServerReceiverContext {
         this.input = IncomingFlow.amqpInputOf(connection.getConnectionCallback().getTransportConnection());
     }
 
-    /** Called for each frame of a message until it is known whether the message is large. */
+    /** Selects the reader for a message. Called for each frame until it is known whether the message is large. */
     @Override
     protected @Nullable MessageReader trySelectMessageReader(Receiver link, Delivery delivery) {
         if (input != null && delivery.isPartial()) {
@@ -55,7 +58,7 @@ final class PacedReceiver extends ProtonServerReceiverContext {
         super.actualDelivery(message, delivery, annotations, link, tx);
     }
 
-    /** Called for each message; what is decided is noted for {@link LinkRouting#of}. */
+    /** Determines the routing type of each message and records it for {@link LinkRouting#of}. */
     @Override
     protected @Nullable RoutingType deduceRoutingType(Message message) {
         lastBytes = message.getWholeMessageSize();

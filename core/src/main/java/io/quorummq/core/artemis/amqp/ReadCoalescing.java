@@ -12,8 +12,8 @@ import org.apache.qpid.proton.engine.Link;
 import org.apache.qpid.proton.engine.Receiver;
 
 /**
- * Reads a connection that streams in batches, as a network card coalesces interrupts: clients write each message and each
- * acknowledgement by itself, and waking for one costs more than handling it.
+ * Batches reads from a streaming AMQP connection, much as a network card coalesces interrupts. Clients write each
+ * message and acknowledgement separately, and waking a thread for one costs more than handling it.
  */
 final class ReadCoalescing implements EventHandler {
     private static final int ALONE_MAX = 2;
@@ -37,11 +37,12 @@ final class ReadCoalescing implements EventHandler {
         if (delivery.getRemoteState() instanceof TransactionalState || delivery.isPartial()) {
             streaming.interrupted();
         } else if (link instanceof Receiver) {
-            // one that has always been answered before its next message may be waiting, whatever it did before
+            // A producer whose recent messages were each settled before the next arrived may be sending synchronously,
+            // regardless of its earlier behavior.
             alone = link.getUnsettled() > 1 ? 0 : alone + 1;
             streaming.frame(alone > ALONE_MAX ? 0 : Math.min(link.getCredit(), roomInWindow(link)));
         } else {
-            // it goes on with what it has fetched, or with what it has given credit for
+            // A consumer can keep working on its prefetched messages and on those that it has granted credit for.
             streaming.frame(delivery.remotelySettled() ? link.getCredit() + link.getUnsettled() : 0);
         }
         if (!isReading && streaming.isSteady()) {
@@ -50,7 +51,10 @@ final class ReadCoalescing implements EventHandler {
         }
     }
 
-    /** How many more messages the sender will send before it waits, by the most that it ever had unconfirmed. */
+    /**
+     * Estimates how many more messages the producer will send before it blocks, based on the most unsettled messages it
+     * has ever had.
+     */
     private static int roomInWindow(Link link) {
         var window = link.attachments().get(ReadCoalescing.class, Integer.class);
         if (window == null || window < link.getUnsettled()) {
@@ -81,7 +85,7 @@ final class ReadCoalescing implements EventHandler {
         }
     }
 
-    /** Unless Artemis has paused it meanwhile, for a large message. */
+    /** Resumes reading, unless Artemis has paused the connection for a large message in the meantime. */
     private void resume() {
         channel.config().setAutoRead(connection.getHandler().isReadable());
     }

@@ -14,8 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The acknowledgements of one consumer that its client has settled, and so does not wait for: those of one read share a
- * transaction, which goes to the disks with the next send. For the connection's thread, but {@link #commit}.
+ * Batches the acknowledgements that an AMQP consumer has already settled and therefore does not wait for. The
+ * acknowledgements from one socket read share a transaction, which is flushed to disk with the next send. All methods
+ * except {@link #commit} must be called on the connection's thread.
  */
 final class SettledAcks {
     private static final Logger LOG = LoggerFactory.getLogger(SettledAcks.class);
@@ -39,7 +40,10 @@ final class SettledAcks {
         consumer.individualAcknowledge(open, message.getMessageID());
     }
 
-    /** Does nothing on another thread than the connection's, which does it at the end of its read. */
+    /**
+     * Commits the pending acknowledgements. Does nothing on any thread other than the connection's, which commits them
+     * at the end of its read.
+     */
     void commit() {
         if (!connection.isHandler() || open == null) {
             return;
@@ -56,7 +60,10 @@ final class SettledAcks {
         }
     }
 
-    /** An acknowledgement whose message is gone has written nothing, and must not undo the others. */
+    /**
+     * A transaction that ignores the failed acknowledgement of a message that no longer exists. Such an acknowledgement
+     * has written nothing and must not roll back the others.
+     */
     private static final class Shared extends TransactionImpl {
         Shared(StorageManager storage) {
             super(storage);

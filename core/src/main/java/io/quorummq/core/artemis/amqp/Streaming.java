@@ -3,13 +3,16 @@ package io.quorummq.core.artemis.amqp;
 
 import java.time.Duration;
 
-/** Whether a client streams: it sends frame after frame, and is so far from waiting for an answer that a pause does not hold it up. */
+/**
+ * Detects whether a client is streaming, which means that it sends frames continuously and is far enough from blocking
+ * on a response that a pause in reading does not slow it down.
+ */
 final class Streaming {
     private static final int ROOM_MIN = 64;
     private static final int STEADY_FRAMES = 16;
     private static final int MEASURED_TICKS = 20;
 
-    /** A pause may use up this part of the client's room. */
+    /** A pause may use up at most this fraction (one in N) of the client's remaining window. */
     private static final int PARTS_OF_ROOM = 3;
 
     private final long tickNanos;
@@ -19,20 +22,29 @@ final class Streaming {
     private long measuredSince;
     private long framesInATick;
 
-    /** @param tick pauses end at multiples of this, so that a thread wakes once for all its connections */
+    /**
+     * Creates a detector.
+     *
+     * @param tick the interval to which the ends of pauses are aligned, so that a thread wakes once for all of its
+     *     connections
+     */
     Streaming(Duration tick, long nowNanos) {
         tickNanos = tick.toNanos();
         measuredSince = nowNanos;
     }
 
-    /** @param roomLeft how many more the client can send without hearing from us */
+    /**
+     * Records a received frame.
+     *
+     * @param roomLeft the number of frames that the client can still send without a response
+     */
     void frame(int roomLeft) {
         room = roomLeft;
         inARow = roomLeft < ROOM_MIN ? 0 : inARow + 1;
         frames++;
     }
 
-    /** The client waits for an answer. */
+    /** Records that the client is waiting for a response. */
     void interrupted() {
         inARow = 0;
     }
@@ -41,7 +53,10 @@ final class Streaming {
         return inARow >= STEADY_FRAMES;
     }
 
-    /** At the end of a read: how long to wait with the next; 0 unless that would bring several frames at once. */
+    /**
+     * Returns how long to wait before the next read, or 0 if waiting would not batch several frames. Called at the end
+     * of a read.
+     */
     long pauseNanos(long now) {
         var ticks = (now - measuredSince) / tickNanos;
         if (ticks >= MEASURED_TICKS) {

@@ -10,7 +10,10 @@ import org.apache.activemq.artemis.protocol.amqp.proton.AMQPConnectionContext;
 import org.apache.qpid.proton.amqp.Symbol;
 import org.apache.qpid.proton.engine.impl.ConnectionImpl;
 
-/** Puts a tenant before the client id of an AMQP connection, and has Qpid JMS put it before the names of queues and topics. */
+/**
+ * Prefixes the client id of an AMQP connection with the tenant name, and tells Qpid JMS to add the same prefix to queue
+ * and topic names.
+ */
 public final class TenantPrefixes {
     private static final VarHandle CONTAINER = PrivateField.of(ConnectionImpl.class, "_remoteContainer", String.class);
     private static final VarHandle PROPERTIES =
@@ -18,8 +21,11 @@ public final class TenantPrefixes {
 
     private TenantPrefixes() {}
 
-    /** Between the login and the answer to the client's open frame. */
-    @SuppressWarnings("unchecked") // as Artemis declares it
+    /**
+     * Applies the tenant prefix. Must be called after authentication and before the response to the client's open
+     * frame.
+     */
+    @SuppressWarnings("unchecked") // The cast matches the field's declaration in Artemis.
     public static void give(ActiveMQProtonRemotingConnection amqp, TenantName tenant) {
         var context = amqp.getAmqpConnection();
         var connection = (ConnectionImpl) context.getHandler().getConnection();

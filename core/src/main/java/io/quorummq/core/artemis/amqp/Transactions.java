@@ -9,7 +9,10 @@ import org.apache.qpid.proton.engine.EndpointState;
 import org.apache.qpid.proton.engine.Link;
 import org.apache.qpid.proton.engine.Session;
 
-/** Lets a {@link Coordinator} have a client's transactions, and tells it when the client's session ends without closing its links. */
+/**
+ * Installs a {@link Coordinator} on each coordinator link, and closes it when the client ends its session without
+ * closing the links.
+ */
 final class Transactions implements EventHandler {
     private static final EnumSet<EndpointState> ANY = EnumSet.allOf(EndpointState.class);
 

@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** What AMQP 1.0 asks of a broker beyond what Artemis does: how drains, transactions and silent connections end. */
+/**
+ * AMQP 1.0 behavior that Artemis lacks, such as completing drains, rolling back abandoned transactions and timing out
+ * idle connections.
+ */
 @NullMarked
 package io.quorummq.core.artemis.amqp;
 

@@ -64,7 +64,7 @@ import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.Queue;
 
-/** The CMQ rules' broker, on the queues of an embedded Artemis server. */
+/** Implements the broker interface of the CMQ API on the queues of an embedded Artemis server. */
 public final class ArtemisBroker implements Broker {
     private final ActiveMQServer server;
     private final RepeatedSends repeatedSends;
@@ -75,7 +75,10 @@ public final class ArtemisBroker implements Broker {
     private final QueueRecords records;
     private final CmqSender sender;
     private final LeasedDeletion deletion;
-    /** Creation and change of queues and topics wait for the disk, one after the other, on a thread of the broker. */
+    /**
+     * Runs operations that create or change queues and topics. They block on disk I/O, so they run serially on a broker
+     * thread.
+     */
     private final Calls control;
 
     private final TopicBroker topics;
@@ -202,7 +205,8 @@ public final class ArtemisBroker implements Broker {
             requireAllToKnow(attributes);
             context.part(TenantEngine.class).requireRoom(QueueAddress.queue(address));
             var pending = new QueueRecord(name, "", attributes, true, now, now);
-            // the record first: a queue whose rules are lost would be worse than rules without a queue
+            // Store the record first, because a queue without its attributes would be worse than attributes without a
+            // queue.
             records.store(pending);
             server.createQueue(QueueAddress.queue(address), true);
             var queue = gate(name);
@@ -251,7 +255,8 @@ public final class ArtemisBroker implements Broker {
 
     private CompletionStage<Void> deleteAll(Queue queue) {
         try (var operation = new Operation(server)) {
-            // first: a repeated send must not be told of a message that is gone
+            // Clear the duplicate IDs first, so that a retried send is not reported as a duplicate of a deleted
+            // message.
             if (queue.getName().equals(queue.getAddress())) {
                 repeatedSends.ids(queue.getAddress()).clear();
             }
@@ -279,7 +284,10 @@ public final class ArtemisBroker implements Broker {
         return context.part(RewindEngine.class);
     }
 
-    /** CMQ callers name whole seconds. */
+    /**
+     * Checks that the start time is within the replay window. The start of the window is truncated to seconds, because
+     * CMQ callers specify whole seconds.
+     */
     private Instant inRange(Instant since, QueueRecord queue) {
         var now = Instant.ofEpochMilli(context.now());
         var first = now.minus(queue.attributes().rewind()).truncatedTo(ChronoUnit.SECONDS);

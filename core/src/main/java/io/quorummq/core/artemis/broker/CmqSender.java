@@ -31,7 +31,10 @@ import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.core.transaction.impl.TransactionImpl;
 import org.jspecify.annotations.Nullable;
 
-/** Puts the messages of CMQ callers into queues: all of a request or none, and answers when they are durable. */
+/**
+ * Stores messages from CMQ callers in queues. The messages of a request are stored atomically, and the request
+ * completes when they are durable.
+ */
 final class CmqSender {
     private final ActiveMQServer server;
     private final Room room;
@@ -45,7 +48,7 @@ final class CmqSender {
         this.sendsOnce = new SendsOnce(server, repeatedSends);
     }
 
-    /** Sends to the queue that has these rules. */
+    /** Sends messages to a queue, enforcing the attributes in the given record. */
     CompletableFuture<List<MessageId>> send(GateQueue queue, QueueRecord rules, List<NewMessage> messages) {
         requireOpen(queue);
         checkRoom(queue, rules, messages);
@@ -54,7 +57,7 @@ final class CmqSender {
         return store(queue, messages, ids, ids, tx);
     }
 
-    /** The same, however often it is repeated with this id. */
+    /** Sends messages idempotently. They are stored only once, however often the send is retried with the same id. */
     CompletableFuture<List<MessageId>> sendOnce(
             GateQueue queue, QueueRecord rules, List<NewMessage> messages, DeduplicationId id) {
         requireOpen(queue);
@@ -77,7 +80,7 @@ final class CmqSender {
                 .toList();
     }
 
-    /** Senders are too late once the deletion of the queue has begun. */
+    /** Rejects the send if deletion of the queue has begun. */
     private static void requireOpen(GateQueue queue) {
         if (queue.isClosed()) {
             throw CmqError.QUEUE_NOT_FOUND.because("queueName", queue.getName());
@@ -93,7 +96,10 @@ final class CmqSender {
         room.admit(queue, messages);
     }
 
-    /** Stores all in the transaction, which ends here; without one a single message is its own. */
+    /**
+     * Stores the messages in the given transaction, and commits or rolls it back. A single message needs no
+     * transaction.
+     */
     private CompletableFuture<List<MessageId>> store(
             GateQueue queue,
             List<NewMessage> messages,
@@ -112,7 +118,8 @@ final class CmqSender {
                 CommittedSends.requireOpen(queue);
             } catch (Exception e) {
                 if (tx != null) {
-                    tx.rollback(); // else what was routed before stays charged to the address
+                    // Otherwise the messages already routed would still count toward the size of the address.
+                    tx.rollback();
                 }
                 throw e;
             }
@@ -140,7 +147,10 @@ final class CmqSender {
         }
     }
 
-    /** Artemis says the same of a message that a divert took, that the queue's filter left out, and whose queue is gone. */
+    /**
+     * Throws unless an exclusive divert took the message. Artemis returns the same routing status for a diverted
+     * message, a message that does not match the queue's filter, and a message whose queue was deleted.
+     */
     private void requireDiverted(GateQueue queue, Message message) throws Exception {
         var bindings = server.getPostOffice().lookupBindingsForAddress(queue.getAddress());
         if (bindings != null

@@ -17,7 +17,7 @@ import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.core.server.impl.AckReason;
 import org.apache.activemq.artemis.core.transaction.impl.TransactionImpl;
 
-/** Deletes messages for those who have leased them. */
+/** Deletes leased messages by receipt handle. */
 final class LeasedDeletion {
     private final ActiveMQServer server;
     private final HeldAnswers answers;
@@ -27,7 +27,7 @@ final class LeasedDeletion {
         this.answers = answers;
     }
 
-    /** Answers, when the deletion is durable, which of the handles were not valid. */
+    /** Deletes the messages. The future completes with the invalid handles once the deletion is durable. */
     CompletableFuture<List<ReceiptHandle>> delete(Queue queue, Leases leases, List<ReceiptHandle> handles) {
         var invalid = new ArrayList<ReceiptHandle>();
         var unread = new LinkedHashMap<ReceiptHandle, Lease>();
@@ -52,7 +52,10 @@ final class LeasedDeletion {
                 refused -> handles.stream().filter(invalid::contains).toList());
     }
 
-    /** A handle is invalid as soon as somebody else deletes its message: "invalid" then means "deleted". */
+    /**
+     * Reports invalid handles only after all earlier writes are durable. A handle becomes invalid as soon as another
+     * caller deletes its message, so callers take "invalid" to mean "deleted".
+     */
     private CompletableFuture<List<ReceiptHandle>> whenEarlierOnesAreDurable(List<ReceiptHandle> invalid) {
         if (invalid.isEmpty()) {
             return CompletableFuture.completedFuture(invalid);
@@ -80,14 +83,14 @@ final class LeasedDeletion {
     }
 
     /**
-     * Deletes a message that has not been read from its page since the engine started, because what lies before it fills the memory
-     * that Artemis reads pages into. Reads the pages up to it, in the background.
+     * Deletes a message that has not been read from its page since the engine started, because earlier messages fill
+     * the memory that Artemis reads pages into. The pages up to the message are read in the background.
      *
-     * @return a future of whether the message was there; complete when its deletion is durable
+     * @return a future that tells whether the message was found, and completes when the deletion is durable
      */
     private CompletableFuture<Boolean> deleteUnread(Queue queue, Gate gate, Lease lease) {
         var deleted = new CompletableFuture<Boolean>();
-        // where pages are read, so that no reader comes in between
+        // Run on the executor that reads pages, so that no other reader can interleave.
         queue.getPageSubscription().getPagingStore().execute(() -> {
             try (var operation = new Operation(server)) {
                 var found = takeUnread(queue, gate, lease);

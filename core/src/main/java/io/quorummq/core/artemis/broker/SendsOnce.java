@@ -22,15 +22,19 @@ import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.core.transaction.impl.TransactionImpl;
 
 /**
- * Sends that are stored once however often they are repeated. Their ids go into Artemis' own window of duplicate ids, in
- * one transaction with the messages, and so are the same as those of JMS senders ({@code _AMQ_DUPL_ID}). The messages do
- * not carry them: a program that sends on what it received must not find its message refused.
+ * Stores a send only once, however often it is retried. The deduplication id is added to Artemis' duplicate ID cache in
+ * the same transaction as the messages, so it shares a namespace with the ids of JMS producers ({@code _AMQ_DUPL_ID}).
+ * The messages do not carry the id, because an application that forwards a received message must not have it rejected
+ * as a duplicate.
  */
 final class SendsOnce {
     private final ActiveMQServer server;
     private final RepeatedSends repeated;
 
-    /** The window knows an id before its messages are durable, and a repetition must not be answered earlier than they are. */
+    /**
+     * The sends in progress. The cache contains an id before its messages are durable, and a retry must not be
+     * confirmed until they are.
+     */
     private final Map<Key, CompletableFuture<List<MessageId>>> inFlight = new ConcurrentHashMap<>();
 
     SendsOnce(ActiveMQServer server, RepeatedSends repeated) {
@@ -38,7 +42,10 @@ final class SendsOnce {
         this.repeated = repeated;
     }
 
-    /** Sends, or answers what an earlier send of this id is answered; two at a time share one outcome. */
+    /**
+     * Stores the messages, or returns the result of an earlier send with the same id. Concurrent sends with the same id
+     * share one outcome.
+     */
     CompletableFuture<List<MessageId>> send(GateQueue queue, DeduplicationId id, int messages, Send send) {
         var key = new Key(queue.getID(), id);
         var mine = new CompletableFuture<List<MessageId>>();
@@ -61,7 +68,8 @@ final class SendsOnce {
     private CompletableFuture<List<MessageId>> attempt(GateQueue queue, Key key, int messages, Send send) {
         var ids = IntStream.range(0, messages).mapToObj(key::messageId).toList();
         var window = repeated.ids(queue.getAddress());
-        var id = SimpleString.of(key.id.value()).getData(); // the bytes of the same id in a JMS text property
+        // These are the bytes that the same id has in a JMS string property.
+        var id = SimpleString.of(key.id.value()).getData();
         try (var operation = new Operation(server)) {
             if (!window.contains(id)) {
                 send.check();
@@ -69,7 +77,7 @@ final class SendsOnce {
                 if (window.atomicVerify(id, tx)) {
                     return send.store(ids, tx);
                 }
-                tx.rollback(); // a JMS sender was faster
+                tx.rollback(); // A JMS producer stored the same id first.
             }
             repeated.awaitFirst(queue.getAddress(), id);
             return operation.whenDurable(ids);
@@ -78,17 +86,20 @@ final class SendsOnce {
         }
     }
 
-    /** What is different from send to send. */
+    /** The steps that are specific to one send. */
     interface Send {
-        /** Refuses, by an exception, what has no room. */
+        /** Throws if there is no capacity for the messages. */
         void check();
 
-        /** Stores the messages, which receivers see under these ids, and ends the transaction either way. */
+        /** Stores the messages under the ids that receivers will see, and commits or rolls back the transaction. */
         CompletableFuture<List<MessageId>> store(List<MessageId> ids, Transaction tx);
     }
 
     private record Key(long queueId, DeduplicationId id) {
-        /** From the upper half of all positive numbers, where no number of a stored message comes to. */
+        /**
+         * Derives a message id from this key and the index. The id is in the upper half of the positive longs, which
+         * the ids of stored messages never reach.
+         */
         MessageId messageId(int index) {
             try {
                 var digest = MessageDigest.getInstance("SHA-256");

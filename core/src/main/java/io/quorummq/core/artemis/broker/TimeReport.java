@@ -15,7 +15,7 @@ import java.util.OptionalLong;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
-/** Collects what one engine has to do with time. */
+/** Collects an engine's statistics on delayed messages and leases. */
 final class TimeReport {
     private final EngineContext context;
 
@@ -51,7 +51,7 @@ final class TimeReport {
         return LongStream.concat(inMemory, delays.firstDue().stream()).min();
     }
 
-    /** When the first message that waits in this queue or for it is due. */
+    /** Returns when the queue's next delayed message is due, whether it is held in the queue or in a bucket. */
     static Optional<Instant> next(GateQueue queue) {
         return queue.hidden().nextDelayed().stream()
                 .mapToObj(Instant::ofEpochMilli)

@@ -7,13 +7,13 @@ import java.time.Duration;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.utils.collections.LinkedListIterator;
 
-/** Counts the messages that would leave a queue at once if they might grow no older than that. */
+/** Counts the messages that would immediately be removed from a queue under a given maximum age. */
 final class TooOldMessages {
     private TooOldMessages() {}
 
     /**
-     * Those that a consumer could get now: one that is under a lease may be deleted by its owner first, and the age of a delayed one
-     * has not begun. Reads pages, so it takes no more than so many messages into its hands.
+     * Counts only visible messages, because a leased message may be deleted by its receiver first and a delayed message
+     * has not started to age. This reads pages, so it examines at most {@code readMax} messages.
      */
     static long count(GateQueue queue, Duration maxAge, int readMax, long now) {
         var count = 0L;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** The port through which CMQ's rules use the engine. */
+/** Implements the broker interface through which the CMQ API uses the engine. */
 @NullMarked
 package io.quorummq.core.artemis.broker;
 

@@ -15,12 +15,15 @@ import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerQueuePlugin;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** When durable queues were made, by whatever protocol; Artemis knows only since when they run. */
+/**
+ * Persists the creation time of durable queues, regardless of the protocol that created them. Artemis only knows when a
+ * queue was last loaded.
+ */
 public final class CreationTimes implements EnginePart, ActiveMQServerQueuePlugin {
     private static final Logger LOG = LoggerFactory.getLogger(CreationTimes.class);
 
     private final KeyValueRecords records;
-    /** By the queue's number. */
+    /** The creation times by queue id. */
     private final Map<String, Instant> times = new ConcurrentHashMap<>();
 
     public CreationTimes(ActiveMQServer server) {
@@ -32,12 +35,15 @@ public final class CreationTimes implements EnginePart, ActiveMQServerQueuePlugi
         records.all().forEach((queue, time) -> times.put(queue, Instant.ofEpochMilli(Long.parseLong(time))));
     }
 
-    /** For a queue that was made before this was stored, the start of the engine. */
+    /** Returns the creation time of a queue, or the engine's start time if none was recorded for it. */
     Instant of(Queue queue) {
         return times.getOrDefault(key(queue), Instant.ofEpochMilli(queue.getCreatedTimestamp()));
     }
 
-    /** On a thread that has just waited until the queue was stored. */
+    /**
+     * Stores the creation time. Blocking is acceptable, because this thread has just waited for the queue itself to be
+     * stored.
+     */
     @Override
     public void afterCreateQueue(Queue queue) {
         if (!queue.isDurable()

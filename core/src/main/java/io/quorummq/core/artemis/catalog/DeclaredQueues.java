@@ -10,8 +10,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Settles what becomes of a queue that {@code broker.xml} declares as another kind than it is. Artemis would turn a queue into a
- * subscription of the topic of its name, where neither JMS nor AMQP nor CMQ finds its messages.
+ * Reconciles an existing queue with a declaration in {@code broker.xml} that has a different routing type. Artemis
+ * would turn the queue into a subscription of the topic with the same name, where JMS, AMQP and CMQ clients cannot find
+ * its messages.
  */
 public final class DeclaredQueues {
     private static final Logger LOG = LoggerFactory.getLogger(DeclaredQueues.class);
@@ -22,7 +23,10 @@ public final class DeclaredQueues {
         this.server = server;
     }
 
-    /** Has the declaration say what the queue is, unless the change would put its messages within reach. */
+    /**
+     * Changes the declaration to the queue's current routing type, unless the declared type would make the queue's
+     * messages accessible again.
+     */
     public void settle(QueueConfiguration declared) {
         var queue = server.locateQueue(declared.getName());
         var type = declared.getRoutingType();
@@ -52,7 +56,10 @@ public final class DeclaredQueues {
         return type == RoutingType.ANYCAST ? "anycast" : "multicast";
     }
 
-    /** Has the address keep the kinds that its queues are of: without them Artemis refuses the whole declaration. */
+    /**
+     * Adds the routing types of the address's existing queues to its declaration. Without them, Artemis rejects the
+     * whole declaration.
+     */
     public void settle(AddressInfo declared) throws Exception {
         var bindings = server.getPostOffice().lookupBindingsForAddress(declared.getName());
         if (bindings == null) {

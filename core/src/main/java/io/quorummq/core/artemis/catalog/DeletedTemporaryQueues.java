@@ -16,11 +16,12 @@ import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerQueuePlugin;
 import org.apache.activemq.artemis.protocol.amqp.exceptions.ActiveMQAMQPNotFoundException;
 
 /**
- * The temporary queues that are gone. Whoever answers to one would else have a queue created in its place, where nobody ever reads
- * the answer. The client that owned one may have it back: it does so when it reconnects.
+ * Remembers deleted temporary queues and prevents their names from being reused for regular queues. Otherwise a reply
+ * sent to such a queue would auto-create a queue that nobody reads. The client that owned a temporary queue can still
+ * recreate it, as it does when it reconnects.
  */
 public final class DeletedTemporaryQueues implements ActiveMQServerQueuePlugin, ActiveMQServerAddressPlugin {
-    /** About 10 MB of names; the oldest go first. */
+    /** The maximum number of names to remember, about 10 MB. The oldest are evicted first. */
     private static final int NAMES_MAX = 50_000;
 
     private final Set<SimpleString> names =
@@ -64,7 +65,7 @@ public final class DeletedTemporaryQueues implements ActiveMQServerQueuePlugin, 
 
     private void refuse(SimpleString address) throws ActiveMQException {
         if (names.contains(address)) {
-            // which core clients understand as well
+            // Core clients also understand this exception.
             throw new ActiveMQAMQPNotFoundException("the temporary queue " + address + " has been deleted");
         }
     }

@@ -17,7 +17,7 @@ import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerQueuePlugin;
 import org.apache.activemq.artemis.core.settings.impl.AddressSettings;
 import org.apache.activemq.artemis.protocol.amqp.broker.ActiveMQProtonRemotingConnection;
 
-/** Which queues may not be deleted, by whatever protocol. */
+/** Prevents the deletion of protected queues, regardless of protocol. */
 public final class DeletionRules implements ActiveMQServerQueuePlugin, ActiveMQServerAddressPlugin {
     private final ActiveMQServer server;
 
@@ -25,7 +25,10 @@ public final class DeletionRules implements ActiveMQServerQueuePlugin, ActiveMQS
         this.server = server;
     }
 
-    /** Whether this is how Artemis takes away what it made by itself, and finds unused; which it may do. */
+    /**
+     * Returns whether the arguments indicate that Artemis is auto-deleting an unused, auto-created queue, which is
+     * allowed.
+     */
     public static boolean isOfUnused(Queue queue, boolean checkConsumerCount, boolean autoDeleteAddress) {
         return queue.isSwept() && checkConsumerCount && !autoDeleteAddress;
     }
@@ -52,7 +55,7 @@ public final class DeletionRules implements ActiveMQServerQueuePlugin, ActiveMQS
         }
     }
 
-    /** Refuses a CMQ caller, with 4000/10750, a queue that broker.xml needs. */
+    /** Rejects a CMQ request to delete a queue that {@code broker.xml} depends on, with error 4000/10750. */
     public void requireUnused(Queue queue) {
         useOf(queue).ifPresent(use -> {
             throw CmqError.DEAD_LETTER_TARGET_IN_USE.because(
@@ -60,7 +63,7 @@ public final class DeletionRules implements ActiveMQServerQueuePlugin, ActiveMQS
         });
     }
 
-    /** Refuses a queue that somebody takes for a subscription, by its name. */
+    /** Rejects an attempt to delete an anycast queue as if it were a subscription with the same name. */
     public static void requireSubscription(Queue queue) throws ActiveMQException {
         if (queue.getRoutingType() == RoutingType.ANYCAST) {
             throw new ActiveMQException(
@@ -68,7 +71,10 @@ public final class DeletionRules implements ActiveMQServerQueuePlugin, ActiveMQS
         }
     }
 
-    /** Management may remove an address with its queues, and tells only of the address. */
+    /**
+     * Protects addresses that {@code broker.xml} depends on. Management can remove an address together with its queues,
+     * and then only this hook is called.
+     */
     @Override
     public void beforeRemoveAddress(SimpleString address) throws ActiveMQException {
         var isBound = server.getPostOffice()
@@ -82,22 +88,27 @@ public final class DeletionRules implements ActiveMQServerQueuePlugin, ActiveMQS
         }
     }
 
-    /** JMS and AMQP know no deletion of a queue; but Artemis' clients take any queue for the subscription that it has the name of. */
+    /**
+     * Returns whether the client may delete only subscriptions. JMS and AMQP have no operation for deleting a queue,
+     * but Artemis' clients treat any queue with a matching name as the subscription.
+     */
     private boolean endsSubscriptionsOnly(SecurityAuth client) {
         return client instanceof ServerSession session
                 && (session.getRemotingConnection() instanceof ActiveMQProtonRemotingConnection
                         || isOfJms(server, session));
     }
 
-    /** Whether the session belongs to Artemis' JMS client, which marks only the first session of its connection. */
+    /**
+     * Returns whether the session belongs to Artemis' JMS client, which marks only the first session of its connection.
+     */
     public static boolean isOfJms(ActiveMQServer server, ServerSession session) {
         return server.getSessions(session.getConnectionID().toString()).stream()
                 .anyMatch(any -> any.getMetaData(ClientSession.JMS_SESSION_IDENTIFIER_PROPERTY) != null);
     }
 
     /**
-     * The setting of {@code broker.xml} that would be left without a queue if this one were deleted: expired messages would vanish, and
-     * one that nobody can process would come back for ever.
+     * Returns the {@code broker.xml} setting that would be left without a queue if this queue were deleted. Expired
+     * messages would then be lost, or a poison message would be redelivered forever.
      */
     public Optional<String> useOf(Queue queue) {
         return useOf(queue.getAddress()).filter(used -> isLast(queue));

@@ -13,8 +13,8 @@ import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerQueuePlugin;
 import org.jspecify.annotations.Nullable;
 
 /**
- * No client takes from the broker's own queues, or deletes one, whatever it may do: Artemis asks for the permission on their address,
- * which may be that of a client's topic.
+ * Prevents clients from consuming from or deleting the broker's internal queues, regardless of their permissions.
+ * Artemis checks permissions on the queue's address, which can be a client's topic.
  */
 public final class OwnQueueRules implements ActiveMQServerConsumerPlugin, ActiveMQServerQueuePlugin {
     @Override
@@ -28,7 +28,7 @@ public final class OwnQueueRules implements ActiveMQServerConsumerPlugin, Active
         refuse(binding.getQueue().getName());
     }
 
-    /** The broker itself has no session. */
+    /** Rejects deletion by a client. Deletions by the broker itself have no session. */
     @Override
     public void beforeDestroyQueue(
             Queue queue,

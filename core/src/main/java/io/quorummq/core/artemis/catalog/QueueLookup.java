@@ -24,8 +24,8 @@ import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.utils.CompositeAddress;
 
 /**
- * What a name means in the engine: which queue has it, and what else may have it. Artemis has one space of names for all queues, those
- * of subscriptions included, and a topic may share the address of a queue.
+ * Resolves a name to a queue, or to whatever else uses that name in the engine. Artemis has a single namespace for all
+ * queues, including subscription queues, and a topic can share its address with a queue.
  */
 public final class QueueLookup {
     private final ActiveMQServer server;
@@ -36,7 +36,7 @@ public final class QueueLookup {
         this.queues = queues;
     }
 
-    /** Whether this is a queue as all protocols understand it, and CMQ callers may see it. */
+    /** Returns whether this is a regular queue that all protocols can use and that is visible to CMQ callers. */
     static boolean isShared(Queue queue) {
         return queue instanceof GateQueue gate
                 && isQueueOfItsAddress(queue)
@@ -50,17 +50,17 @@ public final class QueueLookup {
                         .isPresent();
     }
 
-    /** Whether messages that are sent to a queue of this one's name come here. */
+    /** Returns whether messages sent to the queue's name are routed to this queue. */
     private static boolean isQueueOfItsAddress(Queue queue) {
         return queue.getRoutingType() == RoutingType.ANYCAST && queue.getName().equals(queue.getAddress());
     }
 
-    /** The queue of exactly this name. */
+    /** Returns the queue with exactly this name. */
     public Optional<GateQueue> exact(QueueName name) {
         return bearer(QueueAddress.of(name)).filter(QueueLookup::isShared).map(GateQueue.class::cast);
     }
 
-    /** The queue of exactly this name, else the oldest that differs from it in case alone. */
+    /** Returns the queue with exactly this name, or else the oldest queue whose name differs only in case. */
     public Optional<GateQueue> forgiving(QueueName name) {
         var address = QueueAddress.of(name).toString();
         return exact(name)
@@ -70,7 +70,7 @@ public final class QueueLookup {
                         .min(Comparator.comparingLong(GateQueue::getID)));
     }
 
-    /** What has exactly this name and is no queue of CMQ's, in a few words. */
+    /** Returns a short description of the object that has exactly this name but is not a CMQ queue, if there is one. */
     public Optional<String> inTheWay(QueueName name) {
         var binding = server.getPostOffice().getBinding(QueueAddress.of(name));
         if (binding == null) {
@@ -82,7 +82,7 @@ public final class QueueLookup {
         return isShared(queue) ? Optional.empty() : Optional.of(kind(queue));
     }
 
-    /** The stored queues that CMQ callers do not see, but for the broker's own. */
+    /** Returns the durable queues that are not visible to CMQ callers, excluding the broker's internal queues. */
     public List<OtherQueue> others() {
         return server.getPostOffice()
                 .getAllBindings()
@@ -117,10 +117,11 @@ public final class QueueLookup {
     }
 
     /**
-     * The queue that the rules of senders are about: the one with the name of this address, unless the message is for the topic of
-     * that name.
+     * Returns the queue whose send rules apply to a message. This is the queue named after the address, unless the
+     * message is for the topic with that name.
      *
-     * @throws ActiveMQException if the message is for a queue that cannot be made, because something else has its name
+     * @throws ActiveMQException if the message is for a queue that cannot be created because its name is already in
+     *     use
      */
     public Optional<GateQueue> targetOf(Message message, SimpleString address) throws ActiveMQException {
         var bearer = bearer(address);
@@ -141,8 +142,8 @@ public final class QueueLookup {
     }
 
     /**
-     * Refuses to make this queue for a client that would be given another one in its place: JMS takes "exists" for an answer, and
-     * consumes what has the name.
+     * Rejects the auto-creation of a queue whose name belongs to a subscription. A JMS client treats "already exists"
+     * as success and would consume from the subscription instead.
      */
     public void refuseSubscriptionInPlaceOf(QueueConfiguration wanted) throws ActiveMQException {
         if (wanted.getRoutingType() != RoutingType.ANYCAST || !wanted.isAutoCreated()) {
@@ -154,7 +155,7 @@ public final class QueueLookup {
         }
     }
 
-    /** The queues, and whatever else, that messages to this address go to. */
+    /** Returns the queues and other bindings that messages sent to this address are routed to. */
     public Collection<Binding> bindings(SimpleString address) throws ActiveMQException {
         try {
             var bindings = server.getPostOffice().lookupBindingsForAddress(address);

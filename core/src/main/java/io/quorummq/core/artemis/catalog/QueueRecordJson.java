@@ -21,7 +21,10 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The stored form of a {@link QueueRecord}; its name and id are those of the queue, and not in it. */
+/**
+ * Converts a {@link QueueRecord} to and from its stored JSON form. The name and id are not stored, because they come
+ * from the queue itself.
+ */
 final class QueueRecordJson {
     private static final JsonFactory JSON = new JsonFactory();
 

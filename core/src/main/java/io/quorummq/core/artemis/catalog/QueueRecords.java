@@ -19,7 +19,7 @@ import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerQueuePlugin;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What CMQ knows of queues: their attributes, which are in force from the first message on. */
+/** Stores the CMQ attributes of queues. The attributes are applied before a queue handles its first message. */
 public final class QueueRecords implements EnginePart, ActiveMQServerQueuePlugin {
     private static final Logger LOG = LoggerFactory.getLogger(QueueRecords.class);
 
@@ -38,7 +38,10 @@ public final class QueueRecords implements EnginePart, ActiveMQServerQueuePlugin
         queues.all().forEach(this::of);
     }
 
-    /** What CMQ knows of this queue, if its callers may see it; read from the store once, then kept with the queue. */
+    /**
+     * Returns the CMQ record of a queue, or empty if the queue is not visible to CMQ callers. The record is read from
+     * the store once and then cached on the queue.
+     */
     public Optional<QueueRecord> of(GateQueue queue) {
         if (!QueueLookup.isShared(queue)) {
             return Optional.empty();
@@ -59,7 +62,7 @@ public final class QueueRecords implements EnginePart, ActiveMQServerQueuePlugin
         return Optional.of(read);
     }
 
-    /** How long the queue of this name keeps what was consumed. */
+    /** Returns how long the named queue retains consumed messages for replay. */
     public Duration rewindOf(SimpleString queue) {
         return records.find(queue.toString())
                 .flatMap(stored -> QueueAddress.nameOf(queue).map(name -> QueueRecordJson.read(name, "", stored)))
@@ -67,19 +70,19 @@ public final class QueueRecords implements EnginePart, ActiveMQServerQueuePlugin
                 .orElse(Duration.ZERO);
     }
 
-    /** What CMQ callers know the queue by, beside its name. */
+    /** Returns the queue id that CMQ callers see. */
     public static String idOf(GateQueue queue) {
         return Ids.of("queue-", queue.getID());
     }
 
-    /** Stores the record; durable on return. */
+    /** Stores the record and returns when it is durable. */
     public void store(QueueRecord queue) throws Exception {
         records.store(QueueAddress.of(queue.name()).toString(), QueueRecordJson.write(queue));
     }
 
     /**
-     * Artemis may take away an unused queue of JMS and make it again for the next message: what was set on it is in force from then on,
-     * and not from the first CMQ caller on.
+     * Applies the stored attributes to a new queue. Artemis may auto-delete an unused JMS queue and recreate it for the
+     * next message, and its attributes must apply immediately rather than only after the first CMQ call.
      */
     @Override
     public void afterCreateQueue(Queue queue) {
@@ -88,7 +91,10 @@ public final class QueueRecords implements EnginePart, ActiveMQServerQueuePlugin
         }
     }
 
-    /** Whoever deleted the queue: one that is made of its name later is another, unless Artemis only took it away unused. */
+    /**
+     * Deletes the stored attributes, because a later queue with the same name is a different queue. The attributes are
+     * kept if Artemis only auto-deleted the queue because it was unused.
+     */
     @Override
     public void afterDestroyQueue(
             Queue queue,

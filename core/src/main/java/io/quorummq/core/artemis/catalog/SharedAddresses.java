@@ -12,8 +12,8 @@ import org.apache.activemq.artemis.core.server.impl.AddressInfo;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerMessagePlugin;
 
 /**
- * Keeps a queue and a topic of one name apart, which share an address: a message that does not say which of them it is for is the
- * queue's. Artemis would give it to both.
+ * Separates a queue from a topic with the same name, which share one address. A message without a routing type goes
+ * only to the queue, whereas Artemis would deliver it to both.
  */
 public final class SharedAddresses implements ActiveMQServerMessagePlugin {
     @Override
@@ -33,8 +33,8 @@ public final class SharedAddresses implements ActiveMQServerMessagePlugin {
     }
 
     /**
-     * What a core client is told of an address. It refuses to use one for a queue that only topics have used yet, and the reverse,
-     * though the broker would make it serve both.
+     * Reports both routing types for an address in the response to a core client. The client would otherwise refuse to
+     * use a topic-only address as a queue, and vice versa, although the broker would add the missing routing type.
      */
     public static BindingQueryResult forBoth(BindingQueryResult found) {
         var address = found.getAddressInfo();

@@ -19,8 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * By which other spellings CMQ callers send to and receive from a queue. They go on to mean it when a JMS or AMQP client makes a queue
- * whose name is spelled exactly so: else that one would take their messages over, and know none of their receipt handles.
+ * Remembers the aliases, differing from the queue name only in case, that CMQ callers use to send to and receive from a
+ * queue. An alias keeps referring to that queue even if a JMS or AMQP client later creates a queue with exactly that
+ * spelling. Otherwise the new queue would receive the callers' messages and would not recognize their receipt handles.
  */
 public final class Spellings implements EnginePart, ActiveMQServerQueuePlugin {
     private static final Logger LOG = LoggerFactory.getLogger(Spellings.class);
@@ -30,7 +31,7 @@ public final class Spellings implements EnginePart, ActiveMQServerQueuePlugin {
     private final GateQueues queues;
     private final QueueLookup lookup;
     private final KeyValueRecords records;
-    /** The numbers of the queues, by what callers write. */
+    /** The queue ids by alias. */
     private final Map<String, Long> meant = new ConcurrentHashMap<>();
 
     public Spellings(ActiveMQServer server, GateQueues queues) {
@@ -47,7 +48,7 @@ public final class Spellings implements EnginePart, ActiveMQServerQueuePlugin {
                         queues.find(Long.parseLong(queueId)).ifPresent(queue -> meant.put(spelling, queue.getID())));
     }
 
-    /** The queue that callers mean who send or receive by this name. */
+    /** Resolves the name used in a send or receive request to a queue. */
     public Optional<GateQueue> queue(QueueName name) {
         var spelling = QueueAddress.of(name);
         var known = Optional.ofNullable(meant.get(spelling.toString()))
@@ -62,7 +63,7 @@ public final class Spellings implements EnginePart, ActiveMQServerQueuePlugin {
         return found;
     }
 
-    /** For as long as there is this queue; the caller does not wait until it is stored. */
+    /** Records an alias for the lifetime of the queue. The alias is stored asynchronously. */
     private void remember(String spelling, Queue queue) {
         if (meant.size() >= SPELLINGS_MAX || meant.putIfAbsent(spelling, queue.getID()) != null) {
             return;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** Which queues there are, what they are called, and who may make and delete them. */
+/** The catalog of queues: their names and attributes, and the rules for creating and deleting them. */
 @NullMarked
 package io.quorummq.core.artemis.catalog;
 

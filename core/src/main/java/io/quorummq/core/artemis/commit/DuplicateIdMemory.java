@@ -10,11 +10,13 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Limits the memory of the duplicate ids of all addresses together. The largest windows lose their oldest ids first. */
+/**
+ * Limits the total memory used by the duplicate ids of all addresses. The largest windows lose their oldest ids first.
+ */
 final class DuplicateIdMemory {
     private static final Logger LOG = LoggerFactory.getLogger(DuplicateIdMemory.class);
     private static final Duration WARNING_INTERVAL = Duration.ofMinutes(10);
-    /** One percent more than needed is freed, so that the windows are compared rarely. */
+    /** Eviction frees an extra one percent of the limit, so that the windows rarely need to be compared. */
     private static final int SLACK_PARTS = 100;
 
     private final long bytesMax;
@@ -38,7 +40,7 @@ final class DuplicateIdMemory {
         }
     }
 
-    /** To be called after ids were added, without the lock of any window. */
+    /** Evicts ids if the limit is exceeded. Call this after adding ids, without holding the lock of any window. */
     void enforce() {
         if (bytes.get() > bytesMax) {
             shrink();

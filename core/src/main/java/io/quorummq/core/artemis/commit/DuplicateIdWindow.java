@@ -17,19 +17,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The most recent duplicate ids of one address. It writes the same journal records as Artemis' cache, but takes memory only for
- * the ids that it holds, and can shrink.
+ * The most recent duplicate ids of one address. It writes the same journal records as Artemis' cache, but uses memory
+ * only for the ids that it holds, and can shrink.
  */
 final class DuplicateIdWindow implements DuplicateIDCache {
     private static final Logger LOG = LoggerFactory.getLogger(DuplicateIdWindow.class);
-    /** A map entry with its slot, an {@link Id} and the header of its array. */
+    /** The memory overhead per id: a map entry and its slot, an {@link Id} and the array header. */
     private static final int OVERHEAD_BYTES = 104;
 
     private final SimpleString address;
     private final int idsMax;
     private final StorageManager storage;
     private final DuplicateIdMemory memory;
-    /** The oldest first. */
+    /** The ids, oldest first. */
     private Map<Id, Id> ids = new LinkedHashMap<>();
 
     private int idsAtPeak;
@@ -106,7 +106,10 @@ final class DuplicateIdWindow implements DuplicateIDCache {
         memory.enforce();
     }
 
-    /** Artemis does not pass the id of the record; it is loaded, and deleted in its turn, after the next start. */
+    /**
+     * Loads the id of a prepared transaction. Artemis does not pass the journal record's id, so the record can only be
+     * evicted after it is loaded again at the next start.
+     */
     @Override
     public void load(Transaction tx, byte[] id) {
         tx.addOperation(new AddedAtCommit(new Id(id, Id.UNKNOWN_RECORD)));
@@ -122,13 +125,13 @@ final class DuplicateIdWindow implements DuplicateIDCache {
         idsAtPeak = Math.max(idsAtPeak, ids.size());
     }
 
-    /** Deletes the oldest ids until the rest fit into this many bytes, and returns how many are left. */
+    /** Deletes the oldest ids until the rest fit into the given number of bytes, and returns how many remain. */
     synchronized int shrinkTo(long bytesMax) {
         while (bytes > bytesMax) {
             deleteOldest();
         }
         if (ids.size() < idsAtPeak / 2) {
-            ids = new LinkedHashMap<>(ids); // a hash table never shrinks
+            ids = new LinkedHashMap<>(ids); // Copy the map, because a hash table never shrinks.
             idsAtPeak = ids.size();
         }
         return ids.size();
@@ -192,13 +195,13 @@ final class DuplicateIdWindow implements DuplicateIDCache {
         return bytes;
     }
 
-    /** Equal by value alone. It is comparable, so that ids with colliding hashes cannot make lookups slow. */
+    /** A duplicate id, compared by value only. It is comparable so that hash collisions cannot make lookups slow. */
     private static final class Id implements Comparable<Id> {
         private static final long UNKNOWN_RECORD = -1;
 
         private final byte[] value;
         private final long recordId;
-        /** Its record cannot be deleted yet. Guarded by the window's lock. */
+        /** Whether the journal record is uncommitted and so cannot be deleted yet. Guarded by the window's lock. */
         private boolean isUncommitted;
 
         Id(byte[] value, long recordId) {
@@ -226,7 +229,7 @@ final class DuplicateIdWindow implements DuplicateIDCache {
         }
     }
 
-    /** Follows an id that is in the window before its transaction ends. */
+    /** Handles commit and rollback for an id that was added to the window before its transaction ended. */
     private final class AddedAtOnce extends TransactionOperationAbstract {
         private final Id id;
 

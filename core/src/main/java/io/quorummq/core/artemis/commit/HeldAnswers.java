@@ -11,8 +11,11 @@ import org.apache.activemq.artemis.core.persistence.OperationContext;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 
 /**
- * Answers that wait for what somebody else writes. An operation context counts what is done and does not ask which: so these have
- * the count that Artemis keeps for its own replication, which is not in use, and count in the order of the context's requests.
+ * Holds back a client's responses until writes made by other clients are durable.
+ *
+ * <p>An Artemis operation context counts completed operations without identifying them. This class therefore uses the
+ * counter that Artemis keeps for its own replication, which is otherwise unused, and completes operations in the order
+ * of the context's requests.
  */
 public final class HeldAnswers {
     private static final SimpleString NOWHERE = SimpleString.of("");
@@ -24,12 +27,15 @@ public final class HeldAnswers {
         this.server = server;
     }
 
-    /** What this thread answers from now on waits until this is done, and fails if it fails or the store does. */
+    /**
+     * Holds all further responses in this thread's operation context until the future completes. They fail if the
+     * future or the store fails.
+     */
     public void until(CompletableFuture<Void> durable) {
         if (durable.isDone() && !durable.isCompletedExceptionally()) {
             return;
         }
-        untilAllBefore(); // its failure is how this context hears that the store has ended
+        untilAllBefore(); // If the store has stopped, this write fails and thereby notifies the context.
         var context = server.getStorageManager().getContext();
         context.replicationLineUp();
         var turn = last.compute(
@@ -46,7 +52,10 @@ public final class HeldAnswers {
         });
     }
 
-    /** What this thread answers from now on waits until all is durable that was written before; what is written for it is undone. */
+    /**
+     * Holds all further responses in this thread's operation context until all earlier writes are durable. This is done
+     * by writing a dummy record and rolling it back.
+     */
     public void untilAllBefore() {
         var storage = server.getStorageManager();
         var tx = storage.generateID();
@@ -62,7 +71,7 @@ public final class HeldAnswers {
         context.onError(ActiveMQExceptionType.IO_ERROR.getCode(), reason.getMessage());
     }
 
-    /** The engine ends: who still waits will not hear that it is durable. */
+    /** Fails all held responses when the engine stops, because durability can no longer be confirmed. */
     public void end() {
         var reason = new IllegalStateException("the engine has stopped; whether the operation was stored is not known");
         last.keySet().forEach(context -> fail(context, reason));

@@ -16,7 +16,7 @@ import org.apache.activemq.artemis.core.transaction.Transaction.State;
 import org.apache.activemq.artemis.core.transaction.TransactionOperationAbstract;
 import org.apache.activemq.artemis.utils.ByteUtil;
 
-/** The duplicate ids whose transaction is being stored: one transaction each. */
+/** Tracks the duplicate ids whose transactions are being stored. Only one transaction can hold an id at a time. */
 final class PendingIds {
     private final Map<Key, Claim> claims = new ConcurrentHashMap<>();
 
@@ -33,9 +33,9 @@ final class PendingIds {
     }
 
     /**
-     * Keeps the id for this transaction until its end is durable.
+     * Reserves the id for the transaction until its outcome is durable.
      *
-     * @throws ActiveMQException if another one has it, of which nobody knows yet what becomes of it
+     * @throws ActiveMQException if the id is held by another transaction whose outcome is not known yet
      */
     Claim claim(SimpleString address, byte[] id, Transaction tx) throws ActiveMQException {
         var mine = new Claim(new Key(address, ByteBuffer.wrap(id)), tx);
@@ -51,14 +51,14 @@ final class PendingIds {
         throw uncertain(address, id);
     }
 
-    /** As {@link #claim}, for a transaction that was prepared before the engine started. */
+    /** Reserves an id like {@link #claim}, for a transaction that was prepared before the engine started. */
     void restore(SimpleString address, byte[] id, Transaction tx) {
         var claim = new Claim(new Key(address, ByteBuffer.wrap(id)), tx);
         claims.put(claim.key, claim);
         claim.follow();
     }
 
-    /** Says neither that the message is stored nor that it is not. */
+    /** Returns an error that tells the producer that the outcome of the message is not known yet. */
     static ActiveMQException uncertain(SimpleString address, byte[] id) {
         return new ActiveMQException(
                 "another message to " + address + " with duplicate id " + ByteUtil.toSimpleString(id)
@@ -66,13 +66,16 @@ final class PendingIds {
                 ActiveMQExceptionType.TRANSACTION_ROLLED_BACK);
     }
 
-    /** One id of one transaction. */
+    /** The reservation of one duplicate id by one transaction. */
     final class Claim extends TransactionOperationAbstract {
         private final Key key;
         private final Transaction tx;
         private final CompletableFuture<Void> durable = new CompletableFuture<>();
 
-        /** Artemis tells of what is in the journals, where it adds the id to its window, and of what is on pages too. */
+        /**
+         * The number of commit callbacks still expected. Artemis calls back once when the journal writes are durable,
+         * which is when it adds the id to its window, and once when the page writes are durable too.
+         */
         private final AtomicInteger untold = new AtomicInteger(2);
 
         private Claim(Key key, Transaction tx) {
@@ -80,33 +83,39 @@ final class PendingIds {
             this.tx = tx;
         }
 
-        /** To be called when Artemis has taken the id: hears of the end after it. */
+        /**
+         * Registers for the transaction's callbacks. Call this after Artemis has added the id, so that this claim is
+         * notified after Artemis.
+         */
         void follow() {
             tx.afterStore(this);
             tx.addOperation(this);
         }
 
-        /** Done when the message is durable; fails when it is not stored. */
+        /** Returns a future that completes when the message is durable, and fails if the message is not stored. */
         CompletableFuture<Void> durable() {
             return durable;
         }
 
-        /** Whether nothing but the end of the store can keep the message from being stored. */
+        /**
+         * Returns whether the transaction has committed, so that only a failure of the store can prevent the message
+         * from being stored.
+         */
         boolean isCommitted() {
             return tx.getState() == State.COMMITTED;
         }
 
-        /** Whether it is for a transaction manager to say what becomes of the message. */
+        /** Returns whether the transaction is prepared, so that its outcome depends on a transaction manager. */
         boolean isPrepared() {
             return tx.getState() == State.PREPARED;
         }
 
-        /** The id belongs to an earlier message. */
+        /** Releases the claim because the id belongs to an earlier message. */
         void withdraw() {
             claims.remove(key, this);
         }
 
-        /** Undoes what an exception left half done. */
+        /** Rolls back the transaction if an exception left it open. */
         void rollBackIfOpen() throws Exception {
             if (tx.getState() == State.ACTIVE || tx.getState() == State.ROLLBACK_ONLY) {
                 tx.rollback();

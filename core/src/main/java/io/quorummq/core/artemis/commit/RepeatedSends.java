@@ -26,8 +26,8 @@ import org.apache.activemq.artemis.utils.ByteUtil;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends that are repeated under their duplicate id, by whatever protocol. Artemis finds the id in its memory and says "ok", though
- * the first copy may be neither durable nor stored at all.
+ * Handles sends that are retried with the same duplicate id, for all protocols. Artemis confirms a retry as soon as it
+ * finds the id in memory, even though the original message may not be durable yet and may never be stored.
  */
 public final class RepeatedSends implements ActiveMQServerMessagePlugin, ActiveMQServerQueuePlugin {
     private static final Object HAS_ID = new Object();
@@ -43,12 +43,15 @@ public final class RepeatedSends implements ActiveMQServerMessagePlugin, ActiveM
         this.answers = answers;
     }
 
-    /** The duplicate ids of an address, which may not exist yet. */
+    /** Returns the duplicate ID cache of an address. The address does not have to exist yet. */
     public DuplicateIDCache ids(SimpleString address) {
         return tracked(server.getPostOffice(), address);
     }
 
-    /** To be called for each address that is loaded, before its messages are, and for each name that has stored ids. */
+    /**
+     * Installs the duplicate ID cache for an address. Must be called for each loaded address before its messages are
+     * loaded, and for each name that has stored ids.
+     */
     public void load(PostOffice postOffice, SimpleString address) {
         if (address.startsWith(PostOfficeImpl.BRIDGE_CACHE_STR) && postOffice.getAddressInfo(address) == null) {
             all(postOffice).computeIfAbsent(address, this::window);
@@ -85,9 +88,11 @@ public final class RepeatedSends implements ActiveMQServerMessagePlugin, ActiveM
     }
 
     /**
-     * The answer of this thread to a repetition is that of the first copy.
+     * Holds this thread's response to a retry until the original message is durable, so that both have the same
+     * outcome.
      *
-     * @throws ActiveMQException if it may take for ever until somebody knows
+     * @throws ActiveMQException if the original is in a prepared transaction, whose outcome may remain unknown
+     *     indefinitely
      */
     public void awaitFirst(SimpleString address, byte[] id) throws ActiveMQException {
         var first = pending.find(address, id);
@@ -99,7 +104,10 @@ public final class RepeatedSends implements ActiveMQServerMessagePlugin, ActiveM
         }
     }
 
-    /** Spares most sends the look for an id, for which Artemis searches all properties of an AMQP message. */
+    /**
+     * Installs the cache in advance, so that most sends need not look for a duplicate id. For an AMQP message, that
+     * lookup scans all properties.
+     */
     @Override
     public void afterCreateQueue(Queue queue) {
         ids(queue.getAddress());
@@ -120,8 +128,8 @@ public final class RepeatedSends implements ActiveMQServerMessagePlugin, ActiveM
     }
 
     /**
-     * Notes whether a message in a transaction has an id, which must not be searched for once the message is routed: the search moves
-     * the position of an AMQP message's buffer while another thread may be copying that buffer to a page.
+     * Records whether a transacted message has a duplicate id. The id must not be looked up after routing, because the
+     * lookup moves the position of an AMQP message's buffer while another thread may be copying that buffer to a page.
      */
     @Override
     public void beforeMessageRoute(Message message, RoutingContext context, boolean direct, boolean rejectDuplicates) {
@@ -130,7 +138,12 @@ public final class RepeatedSends implements ActiveMQServerMessagePlugin, ActiveM
         }
     }
 
-    /** @param tx none for a send of its own, whatever the session acknowledges in */
+    /**
+     * Holds the response to a retried send, or arranges for a transacted send to claim its id.
+     *
+     * @param tx the transaction, or null for a non-transacted send, regardless of the session's acknowledgement
+     *     mode
+     */
     @Override
     public void afterSend(
             ServerSession session,
@@ -156,7 +169,7 @@ public final class RepeatedSends implements ActiveMQServerMessagePlugin, ActiveM
             tx.afterStore(claim);
             tx.addOperation(claim);
         } else if (pending.find(address, id).isPresent()) {
-            // instead of "duplicate", which means that the message is there
+            // Do not report "duplicate", which would tell the client that the message is stored.
             tx.markAsRollbackOnly(PendingIds.uncertain(address, id));
         }
     }
@@ -177,13 +190,16 @@ public final class RepeatedSends implements ActiveMQServerMessagePlugin, ActiveM
         }
         var address = message.getAddressSimpleString();
         if (address != null && server.getAddressInfo(address) == null) {
-            // otherwise every name to which a send was rejected would stay in memory
+            // Otherwise the cache of every address that rejected a send would stay in memory.
             all(server.getPostOffice())
                     .computeIfPresent(address, (same, ids) -> ids.getMap().isEmpty() ? null : ids);
         }
     }
 
-    /** Two transactions may hold the same message while they are open; the first one that ends stores it. */
+    /**
+     * Claims a duplicate id when its transaction is prepared or committed. Two open transactions can contain the same
+     * message; the first to complete stores it.
+     */
     private final class ClaimAtEnd extends TransactionOperationAbstract {
         private final SimpleString address;
         private final byte[] id;

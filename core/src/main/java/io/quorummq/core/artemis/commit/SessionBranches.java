@@ -13,10 +13,11 @@ import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What sessions know of distributed transactions: a branch that is being ended is still there for who asks, and who ends it once more
- * is answered when its first end is durable. Prepared branches of others are not there.
+ * The view of XA transactions that a session gets. A branch remains visible while it is being committed or rolled back,
+ * and a repeated commit or rollback gets its response only when the first one is durable. Prepared branches of other
+ * users are hidden.
  *
- * @param user whose session it is; null is the broker itself
+ * @param user the session's user, or null for the broker itself
  */
 public record SessionBranches(
         ResourceManager engine,
@@ -26,12 +27,16 @@ public record SessionBranches(
         @Nullable String user) implements ResourceManager {
     @Override
     public List<Xid> getInDoubtTransactions() {
-        var all = new LinkedHashSet<>(branches.ending()); // first: it may end meanwhile, but not begin to end
+        // Read these first: a branch may finish completing in the meantime, but must not start to.
+        var all = new LinkedHashSet<>(branches.ending());
         all.addAll(engine.getInDoubtTransactions());
         return all.stream().filter(xid -> owners.mayEnd(user, xid)).toList();
     }
 
-    /** For a repeated prepare too, which Artemis answers at once. */
+    /**
+     * Returns the transaction of a branch. Also holds the response to a repeated prepare, which Artemis would send
+     * immediately.
+     */
     @Override
     public @Nullable Transaction getTransaction(Xid xid) {
         var tx = engine.getTransaction(xid);
@@ -44,7 +49,7 @@ public record SessionBranches(
         return tx;
     }
 
-    /** Called first by whoever commits or rolls back. */
+    /** Removes the transaction of a branch. This is the first step of every commit or rollback. */
     @Override
     public @Nullable Transaction removeTransaction(Xid xid, RemotingConnection connection) throws ActiveMQException {
         if (isOfOthers(xid, engine.getTransaction(xid))) {
@@ -56,7 +61,7 @@ public record SessionBranches(
             return tx;
         }
         if (!branch.get().hasEnd()) {
-            // Artemis has lost a branch whose end it refused, as a commit in one phase after a prepare
+            // Artemis loses a branch whose completion it rejected, such as a one-phase commit after a prepare.
             return branch.get().transaction();
         }
         answers.until(branch.get().ended());
@@ -67,7 +72,10 @@ public record SessionBranches(
         return tx != null && (tx.getState() == State.PREPARED ? !owners.mayEnd(user, xid) : owners.isForeign(user, tx));
     }
 
-    /** A repeated "forget" finds nothing. */
+    /**
+     * Forgets a heuristic completion. A repeated request finds nothing, so its response waits until earlier writes are
+     * durable.
+     */
     @Override
     public long removeHeuristicCompletion(Xid xid) {
         var id = engine.removeHeuristicCompletion(xid);

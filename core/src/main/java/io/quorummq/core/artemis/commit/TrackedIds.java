@@ -9,9 +9,9 @@ import org.apache.activemq.artemis.core.postoffice.DuplicateIDCache;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.jspecify.annotations.Nullable;
 
-/** Artemis' window of one address' duplicate ids, which also knows those that are not durable yet. */
+/** Wraps the duplicate ID cache of one address and also tracks the ids that are not durable yet. */
 final class TrackedIds implements DuplicateIDCache {
-    /** What the send that this thread is routing has claimed, or the one before. */
+    /** The claim made by the send that this thread is routing, or by its previous send. */
     private static final ThreadLocal<PendingIds.@Nullable Claim> ROUTED = new ThreadLocal<>();
 
     private final SimpleString address;
@@ -20,8 +20,10 @@ final class TrackedIds implements DuplicateIDCache {
     private volatile @Nullable DuplicateIDCache made;
 
     /**
-     * @param made the window that Artemis has made already, if it has
-     * @param maker makes it when it is needed
+     * Creates the wrapper.
+     *
+     * @param made the cache that Artemis has already created, or null
+     * @param maker creates the cache on first use
      */
     TrackedIds(
             SimpleString address,
@@ -34,7 +36,10 @@ final class TrackedIds implements DuplicateIDCache {
         this.maker = maker;
     }
 
-    /** Undoes what this thread's send has left half done: Artemis takes an id back when the address is full, and after no other failure. */
+    /**
+     * Rolls back this thread's failed send. Artemis removes the duplicate id only if the address is full, and not after
+     * any other failure.
+     */
     static void rollBackRouted() throws Exception {
         var claim = ROUTED.get();
         if (claim != null) {
@@ -57,13 +62,16 @@ final class TrackedIds implements DuplicateIDCache {
         return known;
     }
 
-    /** Not what may still be rolled back: then {@link #addToCache} refuses the repetition. */
+    /**
+     * Returns whether the id is known, excluding ids that may still be rolled back. For those, {@link #addToCache}
+     * rejects the retry.
+     */
     @Override
     public boolean contains(byte[] id) {
         return pending.find(address, id).map(PendingIds.Claim::isCommitted).orElseGet(() -> window().contains(id));
     }
 
-    /** Whether a message of this id is durable, or was. */
+    /** Returns whether a message with this id has been stored durably, even if it has since been consumed. */
     boolean isStored(byte[] id) {
         return window().contains(id);
     }
@@ -95,7 +103,10 @@ final class TrackedIds implements DuplicateIDCache {
         addToCache(id, tx, false);
     }
 
-    /** At once, for a send of its own; what is sent in a transaction claims its id when that ends: see {@link RepeatedSends}. */
+    /**
+     * Adds an id. A non-transacted send claims its id immediately, whereas a transacted send claims it when the
+     * transaction completes; see {@link RepeatedSends}.
+     */
     @Override
     public void addToCache(byte[] id, @Nullable Transaction tx, boolean atOnce) throws Exception {
         if (tx != null && atOnce) {
@@ -118,7 +129,7 @@ final class TrackedIds implements DuplicateIDCache {
         window().load(ids);
     }
 
-    /** Of a transaction that was prepared before the engine started. */
+    /** Loads the id of a transaction that was prepared before the engine started. */
     @Override
     public void load(Transaction tx, byte[] id) {
         window().load(tx, id);

@@ -13,7 +13,10 @@ import org.apache.activemq.artemis.core.transaction.Transaction.State;
 import org.apache.activemq.artemis.core.transaction.TransactionOperationAbstract;
 import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 
-/** The branches of distributed transactions, each until its end is durable; Artemis forgets one when its end begins. */
+/**
+ * Tracks each XA transaction branch until its commit or rollback is durable. Artemis forgets a branch as soon as the
+ * commit or rollback begins.
+ */
 public final class XaBranches implements ActiveMQServerResourcePlugin {
     private final Map<Xid, Branch> branches = new ConcurrentHashMap<>();
 
@@ -26,7 +29,7 @@ public final class XaBranches implements ActiveMQServerResourcePlugin {
         }
     }
 
-    /** Called by whoever commits it or rolls it back, right before that. */
+    /** Marks the branch as completing. Called immediately before a commit or rollback. */
     @Override
     public void beforeRemoveTransaction(Xid xid, RemotingConnection connection) {
         find(xid).ifPresent(branch -> branch.isEnding = true);
@@ -36,7 +39,7 @@ public final class XaBranches implements ActiveMQServerResourcePlugin {
         return Optional.ofNullable(branches.get(xid));
     }
 
-    /** Prepared branches that are being committed or rolled back. */
+    /** Returns the prepared branches that are being committed or rolled back. */
     List<Xid> ending() {
         return branches.values().stream()
                 .filter(branch -> branch.isEnding && branch.prepared.isDone())
@@ -44,7 +47,7 @@ public final class XaBranches implements ActiveMQServerResourcePlugin {
                 .toList();
     }
 
-    /** The transactions that may still be committed or rolled back, those of AMQP clients among them. */
+    /** Returns the transactions that can still be committed or rolled back, including those of AMQP clients. */
     public List<Transaction> undecided() {
         return branches.values().stream()
                 .filter(branch -> !branch.hasEnd())
@@ -52,7 +55,7 @@ public final class XaBranches implements ActiveMQServerResourcePlugin {
                 .toList();
     }
 
-    /** A branch; Artemis calls it when what it has written is durable. */
+    /** A transaction branch. Artemis invokes its callbacks when the corresponding writes are durable. */
     final class Branch extends TransactionOperationAbstract {
         private final Xid xid;
         private final Transaction tx;
@@ -64,7 +67,7 @@ public final class XaBranches implements ActiveMQServerResourcePlugin {
             this.xid = xid;
             this.tx = tx;
             if (tx.getState() == State.PREPARED) {
-                prepared.complete(null); // it was read from the journal
+                prepared.complete(null); // The branch was recovered from the journal.
             }
         }
 
@@ -80,7 +83,7 @@ public final class XaBranches implements ActiveMQServerResourcePlugin {
             return ended;
         }
 
-        /** Whether somebody has committed it or rolled it back; false as well if that was refused. */
+        /** Returns whether the branch has been committed or rolled back. Also false if such an attempt was rejected. */
         boolean hasEnd() {
             return tx.getState() == State.COMMITTED || tx.getState() == State.ROLLEDBACK;
         }
@@ -102,7 +105,7 @@ public final class XaBranches implements ActiveMQServerResourcePlugin {
 
         private void end() {
             branches.remove(xid, this);
-            prepared.complete(null); // Artemis does not tell of it once the branch is being ended
+            prepared.complete(null); // Artemis does not report the prepare once the branch is being completed.
             ended.complete(null);
         }
     }

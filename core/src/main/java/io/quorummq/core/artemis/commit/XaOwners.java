@@ -20,14 +20,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Whose a prepared transaction is. Artemis shows all of them to everybody, and lets everybody end them; here that takes their own
- * user, or the permission to manage the broker. Who may manage needs no record, and so has none.
+ * Records which user owns each prepared XA transaction. Artemis lets every user list and complete all of them; QuorumMQ
+ * requires the owner or the permission to manage the broker. No record is stored for users with that permission,
+ * because they do not need one.
  */
 public final class XaOwners implements ActiveMQServerResourcePlugin {
     private static final Logger LOG = LoggerFactory.getLogger(XaOwners.class);
     private static final HexFormat HEX = HexFormat.of();
 
-    /** Where a branch has the tenant that began it; Artemis counts its own properties from 1. */
+    /**
+     * The index of the transaction property that holds the tenant that started the branch. Artemis numbers its own
+     * properties from 1.
+     */
     private static final int TENANT = 1100;
 
     private final CredentialSecurityManager security;
@@ -44,14 +48,14 @@ public final class XaOwners implements ActiveMQServerResourcePlugin {
     @Override
     public void afterPutTransaction(Xid xid, Transaction tx, @Nullable RemotingConnection connection) {
         var key = key(xid);
-        // one that is read from the journal has no connection any more
+        // A transaction recovered from the journal has no connection.
         var user = connection == null ? records.find(key) : CredentialSecurityManager.userOf(connection);
         if (user.isPresent() && !mayManage(user.get())) {
             tx.addOperation(new Note(key, user.get()));
         }
     }
 
-    /** Whether this user may see and end this prepared transaction; null is the broker itself. */
+    /** Returns whether the user may see and complete the prepared transaction. A null user is the broker itself. */
     boolean mayEnd(@Nullable String user, Xid xid) {
         return user == null || mayManage(user) || records.find(key(xid)).equals(Optional.of(user));
     }
@@ -62,7 +66,7 @@ public final class XaOwners implements ActiveMQServerResourcePlugin {
         }
     }
 
-    /** Whether a branch, prepared or not, was begun in another tenant. */
+    /** Returns whether a branch, prepared or not, was started by another tenant. */
     boolean isForeign(@Nullable String user, Transaction tx) {
         return user != null
                 && tx.getProperty(TENANT) instanceof TenantName tenant
@@ -79,7 +83,10 @@ public final class XaOwners implements ActiveMQServerResourcePlugin {
                 + HEX.formatHex(xid.getBranchQualifier());
     }
 
-    /** There before the transaction can be found prepared, and until it has ended. */
+    /**
+     * Stores the owner before the transaction becomes visible as prepared, and deletes the record when the transaction
+     * completes.
+     */
     private final class Note extends TransactionOperationAbstract {
         private final String key;
         private final String user;

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /**
- * No answer ahead of the log: what the engine knows from memory (a duplicate id, a transaction that has ended) is told when it is
- * durable, and not before. {@code docs/decisions/0018-no-answer-ahead-of-the-log.md} lists every such answer.
+ * Ensures that no response gets ahead of the Raft log. State that the engine knows from memory, such as a duplicate id
+ * or a completed transaction, is reported only once it is durable.
+ * {@code docs/decisions/0018-no-answer-ahead-of-the-log.md} lists all such responses.
  */
 @NullMarked
 package io.quorummq.core.artemis.commit;

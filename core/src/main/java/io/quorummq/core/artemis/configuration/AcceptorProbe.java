@@ -19,7 +19,10 @@ import org.apache.activemq.artemis.core.remoting.impl.netty.NettyAcceptorFactory
 import org.apache.activemq.artemis.core.remoting.impl.netty.TransportConstants;
 import org.jspecify.annotations.Nullable;
 
-/** Tests whether an acceptor could be opened. It has Artemis create the acceptor, which loads its key stores, but binds no port. */
+/**
+ * Tests whether an acceptor can be opened. It creates the Artemis acceptor, which loads its key stores, but does not
+ * bind a port.
+ */
 public final class AcceptorProbe {
     private final String name;
     private final String factory;
@@ -33,7 +36,10 @@ public final class AcceptorProbe {
         this.params = new HashMap<>(acceptor.getParams());
     }
 
-    /** Why the acceptor could not be opened now. Loading a key store is slow, so the result is cached until one of its files changes. */
+    /**
+     * Returns the reason why the acceptor cannot currently be opened, if any. Loading a key store is slow, so the
+     * result is cached until one of its files changes.
+     */
     public synchronized Optional<String> failure() {
         var versions = files().stream()
                 .map(file -> file.lastModified() + " " + file.length() + " " + file.canRead())
@@ -45,13 +51,16 @@ public final class AcceptorProbe {
         return failure;
     }
 
-    /** Why the acceptor could not be opened, or would fail every TLS handshake because of an unknown protocol or cipher suite. */
+    /**
+     * Returns the reason why the acceptor cannot be opened, or why it would fail every TLS handshake because of an
+     * unknown protocol or cipher suite.
+     */
     Optional<String> failureIncludingHandshake() {
         return probe(isTls());
     }
 
     private Optional<String> probe(boolean includesHandshake) {
-        // the default of an acceptor that only broker.properties defines
+        // This is the default for an acceptor that is defined only in broker.properties.
         if ("null".equals(factory)) {
             return Optional.of("acceptor '" + name + "': factoryClassName is missing; allowed: "
                     + NettyAcceptorFactory.class.getName());
@@ -71,7 +80,7 @@ public final class AcceptorProbe {
         }
     }
 
-    /** Artemis wraps a failure to load the TLS files in an exception that names only the port. */
+    /** Describes a failure. Artemis wraps a failure to load the TLS files in an exception that names only the port. */
     private String reason(Throwable thrown) {
         var cause = thrown.getCause();
         if (!(thrown instanceof IllegalStateException) || cause == null) {
@@ -110,7 +119,7 @@ public final class AcceptorProbe {
         return files;
     }
 
-    /** A store of type PEMCFG names the files that hold the key and the certificates. */
+    /** Returns the key and certificate files that a store of type PEMCFG refers to. */
     private static List<File> pemSources(File store) {
         try {
             return PropertiesFile.read(store.toPath()).stream()

@@ -6,18 +6,20 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * What becomes of elements of Artemis that cannot mean here what they mean there. All others mean the same.
+ * Defines how QuorumMQ treats Artemis configuration elements that it does not support. All other elements have the same
+ * meaning as in Artemis.
  *
- * @param elements by their names below {@code <core>}, with a slash between parent and child
- * @param isRefused whether a file that has one cannot be used; else it is passed over with a warning
- * @param harmless values that say what is so in any case, and need no word
- * @param way how it is done here
+ * @param elements the element paths below {@code <core>}, with a slash between parent and child
+ * @param isRefused whether a file that contains one of the elements is rejected; otherwise the element is ignored
+ *     with a warning
+ * @param harmless matches the values that agree with QuorumMQ's behavior and so are not reported
+ * @param way explains what QuorumMQ does instead
  */
 public record Answer(List<String> elements, boolean isRefused, Pattern harmless, String way) {
     private static final String NEVER = "(?!)";
     private static final String DATA = "(\\./)?data/.*";
 
-    /** All of them; the documentation has the same table. */
+    /** All unsupported settings. The documentation contains the same table. */
     public static final List<Answer> ALL = List.of(
             refused(
                     NEVER,

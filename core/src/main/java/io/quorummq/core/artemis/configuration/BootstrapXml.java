@@ -25,9 +25,9 @@ public final class BootstrapXml {
     }
 
     /**
-     * Reads the file; a missing file has Artemis' defaults.
+     * Reads the file next to the given {@code broker.xml}. If it is missing, Artemis' defaults apply.
      *
-     * @throws io.quorummq.core.ConfigurationException if it is not well-formed XML
+     * @throws io.quorummq.core.ConfigurationException if the file is not well-formed XML
      */
     public static BootstrapXml beside(Path brokerXml, Path home) {
         var file = brokerXml.resolveSibling(FILE);
@@ -39,7 +39,10 @@ public final class BootstrapXml {
         return new BootstrapXml(file, Culprit.children(document.getDocumentElement()));
     }
 
-    /** The domain of {@code login.config} that checks passwords; empty if another security manager replaces JAAS. */
+    /**
+     * Returns the {@code login.config} domain that checks passwords, or empty if another security manager replaces
+     * JAAS.
+     */
     public Optional<String> domain() {
         if (first("security-manager").isPresent()) {
             return Optional.empty();
@@ -50,7 +53,7 @@ public final class BootstrapXml {
                 .orElse(DEFAULT_DOMAIN));
     }
 
-    /** The settings that have no effect. */
+    /** Returns the settings that have no effect. */
     public List<Finding> findings() {
         return elements.stream().flatMap(element -> finding(element).stream()).toList();
     }
@@ -74,7 +77,10 @@ public final class BootstrapXml {
         };
     }
 
-    /** A mistake if Artemis reads another configuration than the {@code broker.xml} beside this file, which is the one that is migrated. */
+    /**
+     * Reports a mistake if Artemis reads a configuration other than the {@code broker.xml} next to this file, which is
+     * the one that is migrated.
+     */
     public Optional<Finding> otherConfiguration() {
         var migrated = file.resolveSibling("broker.xml");
         return first("server")
@@ -84,7 +90,10 @@ public final class BootstrapXml {
                         + " is migrated: copy the active configuration there"));
     }
 
-    /** A path that does not exist is from another machine, or begins with a placeholder of Artemis' start script. */
+    /**
+     * Returns whether the location refers to a different configuration. A path that does not exist is compared by file
+     * name only, because it is from another machine or starts with a placeholder of Artemis' start script.
+     */
     private static boolean differs(String location, Path migrated) {
         try {
             var path = Path.of(location.replaceFirst("^file:", "").replace("%20", " "));

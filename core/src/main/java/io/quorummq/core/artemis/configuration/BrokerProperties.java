@@ -22,9 +22,9 @@ import org.apache.activemq.artemis.core.config.impl.ConfigurationImpl;
 import org.apache.activemq.artemis.core.config.impl.ConfigurationImpl.InsertionOrderedProperties;
 
 /**
- * The {@code broker.properties} beside a {@code broker.xml}, whose entries override that file as they do in Artemis. An instance of
- * QuorumMQ applies it only if the file {@value #OPT_IN} exists: it may have a copy that was never in force, and applying that during
- * an upgrade could lock its clients out.
+ * The {@code broker.properties} next to a {@code broker.xml}, whose entries override that file as they do in Artemis. A
+ * QuorumMQ instance applies it only if the file {@value #OPT_IN} exists, because the instance may have a copy that was
+ * never in effect, and applying that during an upgrade could lock out its clients.
  */
 public final class BrokerProperties {
     public static final String FILE = "broker.properties";
@@ -44,7 +44,7 @@ public final class BrokerProperties {
             "broadcast-groups", "broadcastGroupConfigurations",
             "grouping-handler", "groupingHandlerConfiguration");
 
-    /** Settings in which the nodes of a cluster may differ. */
+    /** The settings that may differ between the nodes of a cluster. */
     private static final Set<String> NODE_SPECIFIC = Set.of(
             "name",
             "acceptorconfigurations",
@@ -63,9 +63,9 @@ public final class BrokerProperties {
     }
 
     /**
-     * Reads the file if it is in force, and fills in its placeholders.
+     * Reads the file if it is enabled, and resolves its placeholders.
      *
-     * @throws ConfigurationException if it is in force and cannot be read
+     * @throws ConfigurationException if the file is enabled but cannot be read
      */
     public static BrokerProperties beside(Path brokerXml, Path home) {
         var file = brokerXml.resolveSibling(FILE);
@@ -81,32 +81,35 @@ public final class BrokerProperties {
                         .toList());
     }
 
-    /** A directory without {@code cluster.properties} is an Artemis instance, which always applies the file. */
+    /**
+     * Returns whether the file is enabled. A directory without {@code cluster.properties} is an Artemis instance, which
+     * always applies the file.
+     */
     private static boolean isInForce(Path file) {
         return Files.exists(file.resolveSibling(OPT_IN)) || !Files.exists(file.resolveSibling("cluster.properties"));
     }
 
-    /** The entries that are passed to Artemis, in order. */
+    /** Returns the entries that are passed to Artemis, in order. */
     public List<Entry> applied() {
         return entries.stream()
                 .filter(entry -> answer(entry).isEmpty()
                         && fault(entry).isEmpty()
-                        // Artemis would install them as the JAAS configuration of the whole process
+                        // Artemis would install these as the JAAS configuration of the whole process.
                         && !LOGIN_MODULES.equals(root(entry.name())))
                 .toList();
     }
 
-    /** A file that has only these entries. */
+    /** Returns a copy that has only the given entries. */
     public BrokerProperties limitedTo(List<Entry> some) {
         return new BrokerProperties(file, some);
     }
 
-    /** The same file without this entry. */
+    /** Returns a copy without the given entry. */
     public BrokerProperties without(Entry entry) {
         return limitedTo(entries.stream().filter(other -> !other.equals(entry)).toList());
     }
 
-    /** One line for each entry that keeps a node from starting. */
+    /** Returns one line for each entry that prevents a node from starting. */
     public List<String> faults() {
         return entries.stream()
                 .flatMap(entry -> fault(entry).map(text -> describe(entry, text)).stream())
@@ -123,9 +126,9 @@ public final class BrokerProperties {
     }
 
     /**
-     * Overrides the configuration.
+     * Applies the entries to the configuration.
      *
-     * @return the entries that have no effect, and why
+     * @return the entries that have no effect, with the reasons
      * @throws ConfigurationException if a masked password cannot be decoded
      */
     public List<Finding> applyTo(ConfigurationImpl artemis) {
@@ -162,7 +165,10 @@ public final class BrokerProperties {
         return findings;
     }
 
-    /** Artemis skips an entry that it cannot apply, and mentions it only in its status, together with the value. */
+    /**
+     * Returns the entries that Artemis could not apply. Artemis skips such an entry and mentions it only in its status,
+     * together with the value.
+     */
     private static List<Finding> rejected(ConfigurationImpl artemis, List<Entry> applied) {
         var errors = JsonUtil.readJsonObject(artemis.getStatus())
                 .getJsonObject("properties")
@@ -191,7 +197,7 @@ public final class BrokerProperties {
                                 .orElse("");
     }
 
-    /** The value that overrides an element of {@code <core>}, if there is one. */
+    /** Returns the value that overrides an element of {@code <core>}, if there is one. */
     public Optional<String> valueOf(String element) {
         return entries.stream()
                 .filter(entry -> root(entry.name()).equals(rootOfElement(element)))
@@ -199,7 +205,10 @@ public final class BrokerProperties {
                 .map(Entry::value);
     }
 
-    /** The login modules that {@code jaasConfigs} entries define for a domain; they replace those of {@code login.config}. */
+    /**
+     * Returns the login modules that {@code jaasConfigs} entries define for a domain. They replace those in
+     * {@code login.config}.
+     */
     public List<AppConfigurationEntry> loginModules(String domain) {
         var values = new LinkedHashMap<String, Object>();
         entries.stream()
@@ -219,7 +228,7 @@ public final class BrokerProperties {
         }
     }
 
-    /** The entries that must be the same on all nodes of a cluster, as text. */
+    /** Returns, as text, the entries that must be the same on all nodes of a cluster. */
     public String clusterWide() {
         return applied().stream()
                 .filter(entry -> !NODE_SPECIFIC.contains(root(entry.name())))
@@ -227,7 +236,7 @@ public final class BrokerProperties {
                 .collect(Collectors.joining("\n"));
     }
 
-    /** One line about an entry, without its value. */
+    /** Formats a one-line message about an entry, omitting its value. */
     public static String describe(Entry entry, String text) {
         return entry.place() + ": " + entry.name() + ": " + text;
     }
@@ -242,7 +251,9 @@ public final class BrokerProperties {
         return Optional.ofNullable(Unsupported.BY_ROOT.get(root(entry.name())));
     }
 
-    /** The first segment of a name, in lower case and without the suffix that selects a journal type. */
+    /**
+     * Returns the first segment of a property name, in lower case and without the suffix that selects a journal type.
+     */
     private static String root(String name) {
         var root = ROOT.matcher(name);
         return root.find() ? root.group().toLowerCase(Locale.ROOT).replaceFirst("_[an]io$", "") : "";
@@ -252,7 +263,7 @@ public final class BrokerProperties {
         return root(PROPERTY_OF_ELEMENT.getOrDefault(element, element.replace("-", "")));
     }
 
-    /** The settings that are rejected or ignored here, just as their elements in {@code broker.xml} are. */
+    /** The properties that are rejected or ignored, like their corresponding elements in {@code broker.xml}. */
     private static final class Unsupported {
         static final Map<String, Answer> BY_ROOT = Answer.ALL.stream()
                 .flatMap(answer -> answer.elements().stream().map(element -> Map.entry(rootOfElement(element), answer)))

@@ -14,7 +14,7 @@ import javax.xml.parsers.ParserConfigurationException;
 import org.w3c.dom.Document;
 import org.w3c.dom.Element;
 
-/** The elements of a {@code broker.xml} and of the files that it includes, with placeholders filled in. */
+/** The XML elements of a {@code broker.xml} and the files that it includes, with placeholders resolved. */
 public final class BrokerXml {
     private static final String CORE = "core";
 
@@ -32,10 +32,10 @@ public final class BrokerXml {
     }
 
     /**
-     * Reads the file as it is now.
+     * Reads the current contents of the file.
      *
-     * @param home what {@code ${artemis.instance}} means
-     * @throws ConfigurationException if it is missing, is no XML, or has no {@code <core>}
+     * @param home the value of {@code ${artemis.instance}}
+     * @throws ConfigurationException if the file is missing, is not XML, or has no {@code <core>} element
      */
     public static BrokerXml read(Path file, Path home) {
         if (!Files.isReadable(file)) {
@@ -66,12 +66,12 @@ public final class BrokerXml {
         return file;
     }
 
-    /** What Artemis reads. */
+    /** Returns the {@code <core>} element, which Artemis parses. */
     public Element core() {
         return core;
     }
 
-    /** The elements of this name at any depth of {@link #core()}. */
+    /** Returns the elements with the given name at any depth below {@link #core()}. */
     public List<Element> elements(String name) {
         var elements = core.getElementsByTagName(name);
         return IntStream.range(0, elements.getLength())
@@ -79,12 +79,12 @@ public final class BrokerXml {
                 .toList();
     }
 
-    /** Those that it includes. */
+    /** Returns the included files. */
     public List<Path> included() {
         return included;
     }
 
-    /** What Artemis' schema does not allow, and what cannot be done here. */
+    /** Returns the elements that violate Artemis' schema or that QuorumMQ rejects as unsupported. */
     public List<Fault> faults() {
         var refused = ForeignElements.refused(core);
         var elements = refused.stream().map(Fault::element).toList();
@@ -95,18 +95,18 @@ public final class BrokerXml {
                 .toList();
     }
 
-    /** Takes out what has no meaning here. */
+    /** Removes the elements that QuorumMQ ignores. */
     public void passOver() {
         passedOver =
                 ForeignElements.passOver(core).stream().sorted(Fault.IN_ORDER).toList();
     }
 
-    /** What was taken out, and what is done here instead. */
+    /** Returns the ignored elements that were removed, each with an explanation of what QuorumMQ does instead. */
     public List<Fault> passedOver() {
         return passedOver;
     }
 
-    /** Goes on without an element of {@link #core()}, if it is not that itself. */
+    /** Removes a descendant of {@link #core()}. Does nothing for the core element itself. */
     public void remove(Element element) {
         var parent = element.getParentNode();
         if (parent != null && !element.equals(core)) {
@@ -114,7 +114,7 @@ public final class BrokerXml {
         }
     }
 
-    /** Queues and topics as Artemis 1 declared them. */
+    /** Returns the {@code <jms>} element, in which Artemis 1 declared queues and topics. */
     public Optional<Element> jms() {
         return jms;
     }

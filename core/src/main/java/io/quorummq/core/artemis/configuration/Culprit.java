@@ -10,29 +10,32 @@ import org.w3c.dom.Element;
 import org.w3c.dom.Node;
 
 /**
- * Finds which element a refusal is about, whoever refuses: the smallest without which it is not heard. Artemis names neither line nor
- * place of a value that it does not like.
+ * Locates the XML element that causes a configuration error, regardless of which component reports it. This is the
+ * smallest element whose removal makes the error disappear. Artemis does not report the line or location of an invalid
+ * value.
  */
 public final class Culprit {
     private final Supplier<Optional<String>> refusal;
     private final String heard;
 
     /**
-     * @param refusal reads the elements as they are at that moment, and says what it refuses, if anything
-     * @param heard what it said of all of them
+     * Creates a locator for one error.
+     *
+     * @param refusal parses the elements in their current state and returns the error, if any
+     * @param heard the error that was reported with all elements present
      */
     public Culprit(Supplier<Optional<String>> refusal, String heard) {
         this.refusal = refusal;
         this.heard = heard;
     }
 
-    /** The element itself where none below it is to blame. */
+    /** Returns the descendant that causes the error, or the given element if no descendant does. */
     public Element in(Element whole) {
         var children = children(whole);
         if (children.isEmpty() || isHeardWithout(children)) {
             return whole;
         }
-        // the fewest of the first ones that have to go
+        // Bisect for the shortest prefix of children whose removal makes the error disappear.
         var few = 0;
         var enough = children.size();
         while (enough - few > 1) {
@@ -69,7 +72,7 @@ public final class Culprit {
         return children;
     }
 
-    /** An element that was taken out, and what came after it. */
+    /** A temporarily removed element and its original position. */
     private record Left(Element element, @Nullable Node next, Node parent) {
         Left(Element element, @Nullable Node next) {
             this(element, next, element.getParentNode());

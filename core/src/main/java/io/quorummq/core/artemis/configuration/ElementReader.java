@@ -27,8 +27,8 @@ import org.xml.sax.SAXParseException;
 import org.xml.sax.ext.DefaultHandler2;
 
 /**
- * Adds the elements of one file to a document, and remembers the place of each. Java's own {@code xi:include} would name the place of
- * the include for all that is in the included file.
+ * Parses one XML file into a document and records the location of each element. The JDK's own {@code xi:include}
+ * support would report the location of the include for everything in the included file.
  */
 final class ElementReader extends DefaultHandler2 {
     private static final String XINCLUDE = "http://www.w3.org/2001/XInclude";
@@ -40,12 +40,19 @@ final class ElementReader extends DefaultHandler2 {
     private final int depth;
     private final Deque<Node> open = new ArrayDeque<>();
     private @Nullable Locator locator;
-    /** How many elements are open that do not count, since the file was there that they stand in for. */
+    /**
+     * The number of open elements that are being skipped, because they are the fallback for an included file that
+     * exists.
+     */
     private int skipped;
-    /** The include whose file is not there, until its fallback comes. */
+    /** The error for an included file that is missing. Cleared when the include's fallback is found. */
     private @Nullable String missing;
 
-    /** @param included gets the files that are read besides this one */
+    /**
+     * Creates a reader.
+     *
+     * @param included collects the other files that are read
+     */
     ElementReader(Path file, Path home, Node parent, List<Path> included) {
         this(file, home, parent, included, 0);
     }
@@ -58,7 +65,12 @@ final class ElementReader extends DefaultHandler2 {
         open.push(parent);
     }
 
-    /** @throws ConfigurationException that names file and line, if this is no XML or includes what cannot be read */
+    /**
+     * Parses the file.
+     *
+     * @throws ConfigurationException with the file and line, if the file is not XML or an included file cannot be
+     *     read
+     */
     void read() {
         try {
             var factory = SAXParserFactory.newInstance();
@@ -101,7 +113,7 @@ final class ElementReader extends DefaultHandler2 {
         } else if ("include".equals(name)) {
             include(attributes);
         } else {
-            // a fallback: what is in it counts, since it would be skipped otherwise
+            // This is a fallback, and its content applies. If the included file existed, it would have been skipped.
             missing = null;
             open.push(open.element());
         }
@@ -155,7 +167,7 @@ final class ElementReader extends DefaultHandler2 {
         }
     }
 
-    /** A text may come in pieces; together they are one node, since Artemis takes the first for all of it. */
+    /** Merges adjacent chunks of text into one node, because Artemis reads only the first text node of an element. */
     @Override
     public void characters(char[] text, int start, int length) {
         if (skipped == 0 && open.element() instanceof Element parent) {
@@ -168,7 +180,7 @@ final class ElementReader extends DefaultHandler2 {
         }
     }
 
-    /** Of {@code <!ENTITY name SYSTEM "file">} and the like. */
+    /** Resolves external entities such as {@code <!ENTITY name SYSTEM "file">}. */
     @Override
     public InputSource resolveEntity(
             @Nullable String name, @Nullable String publicId, @Nullable String from, String reference) {

@@ -4,9 +4,12 @@ package io.quorummq.core.artemis.configuration;
 import java.util.Comparator;
 import org.w3c.dom.Element;
 
-/** What is wrong with an element, or worth knowing of it; as a text, one line that begins with its place. */
+/**
+ * An error or note about a configuration element. Its string form is a single line that starts with the element's
+ * location.
+ */
 public record Fault(Element element, String words) {
-    /** From the first line of the file to the last. */
+    /** Orders by file and line number. */
     public static final Comparator<Fault> IN_ORDER = Comparator.comparing(fault -> Place.of(fault.element));
 
     @Override

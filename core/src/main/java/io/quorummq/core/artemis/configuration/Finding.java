@@ -2,14 +2,14 @@
 package io.quorummq.core.artemis.configuration;
 
 /**
- * Something in a configuration that the operator should know, but that does not keep the node from starting.
+ * A configuration issue that the operator should know about but that does not prevent the node from starting.
  *
- * @param text one line that begins with the file and, where there is one, the line number
+ * @param text a single line that starts with the file and, if known, the line number
  */
 public record Finding(Severity severity, String text) {
     /** How much attention a finding needs, in ascending order. */
     public enum Severity {
-        /** A file or setting that has no effect here. */
+        /** A file or setting that has no effect in QuorumMQ. */
         IGNORED("passed over"),
         /** Something that may be intended, and should be reviewed. */
         WARNING("warning"),
@@ -39,7 +39,7 @@ public record Finding(Severity severity, String text) {
         return severity == Severity.MISTAKE;
     }
 
-    /** The line that commands print. */
+    /** Returns the line that commands print. */
     @Override
     public String toString() {
         return severity.label + ": " + text;

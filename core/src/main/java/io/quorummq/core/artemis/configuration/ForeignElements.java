@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.w3c.dom.Element;
 
-/** The elements of a file that have an {@link Answer} of ours, and a value that needs one. */
+/** Finds the elements of a configuration file that match an {@link Answer} and have a value that must be reported. */
 final class ForeignElements {
     private ForeignElements() {}
 
@@ -13,7 +13,10 @@ final class ForeignElements {
         return found(core, true);
     }
 
-    /** Takes out what is passed over, harmless or not, so that Artemis goes by what holds here. */
+    /**
+     * Removes all ignored elements, including those with harmless values, so that Artemis uses QuorumMQ's settings.
+     * Returns the ones that must be reported.
+     */
     static List<Fault> passOver(Element core) {
         var found = found(core, false);
         for (var answer : Answer.ALL) {

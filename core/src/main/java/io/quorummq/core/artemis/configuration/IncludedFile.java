@@ -7,16 +7,23 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
 
-/** Which file a configuration means that it includes: one of this machine, beside the file that names it, or below the home. */
+/**
+ * Resolves the reference to an included file. Only local files are allowed, relative to the including file or to the
+ * instance directory.
+ */
 record IncludedFile(Path from, Path home) {
     private static final Pattern SCHEME = Pattern.compile("^[A-Za-z][A-Za-z0-9+.-]+:.*");
 
-    /** The file of a URI that {@link Path#toUri()} made. */
+    /** Converts a URI created by {@link Path#toUri()} back to a path. */
     static Path path(String uri) {
         return Path.of(URI.create(uri));
     }
 
-    /** @param place where it is named, for the refusal */
+    /**
+     * Resolves a reference.
+     *
+     * @param place the location of the reference, for the error message
+     */
     Path named(String reference, Place place) {
         try {
             if (!SCHEME.matcher(reference).matches()) {

@@ -4,7 +4,7 @@ package io.quorummq.core.artemis.configuration;
 import java.nio.file.Path;
 import org.w3c.dom.Element;
 
-/** Where an element begins. */
+/** The file and line at which an XML element starts. */
 record Place(Path file, int line) implements Comparable<Place> {
     private static final String KEY = Place.class.getName();
 
@@ -12,7 +12,7 @@ record Place(Path file, int line) implements Comparable<Place> {
         element.setUserData(KEY, place, null);
     }
 
-    /** Of an element that a file has, and nobody else made. */
+    /** Returns the location of an element, which must have been read from a file rather than created by code. */
     static Place of(Element element) {
         return (Place) element.getUserData(KEY);
     }

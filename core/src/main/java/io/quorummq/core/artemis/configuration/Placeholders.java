@@ -8,8 +8,8 @@ import java.util.regex.Pattern;
 import org.apache.activemq.artemis.utils.XMLUtil;
 
 /**
- * What {@code ${name:default}} stands for: a system property or a variable of the environment, as in Artemis. The names that Artemis'
- * own start script sets mean the home.
+ * Resolves {@code ${name:default}} placeholders from system properties or environment variables, as Artemis does. The
+ * properties that Artemis' start script would set default to paths in the instance directory.
  */
 public record Placeholders(Path home) {
     private static final Pattern OF_THE_SCRIPT =

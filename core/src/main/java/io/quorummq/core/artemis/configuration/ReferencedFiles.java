@@ -26,7 +26,10 @@ public final class ReferencedFiles {
 
     private ReferencedFiles() {}
 
-    /** The files that exist. The result is incomplete if the configuration cannot be read, which is reported elsewhere. */
+    /**
+     * Returns the referenced files that exist. The result is incomplete if the configuration cannot be read, which is
+     * reported elsewhere.
+     */
     public static Set<Path> of(Path brokerXml, Path home) {
         var files = new LinkedHashSet<Path>();
         try {

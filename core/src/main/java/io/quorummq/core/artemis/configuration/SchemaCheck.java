@@ -19,7 +19,7 @@ import org.xml.sax.SAXException;
 import org.xml.sax.SAXParseException;
 import org.xml.sax.helpers.DefaultHandler;
 
-/** Compares elements with Artemis' own schema. */
+/** Validates configuration elements against Artemis' XML schema. */
 final class SchemaCheck {
     private static final String CURRENT = "http://apache.org/xml/properties/dom/current-element-node";
     private static final String LOCALE = "http://apache.org/xml/properties/locale";
@@ -28,7 +28,7 @@ final class SchemaCheck {
     private static final int ALIKE_MIN = 4;
 
     private static final Pattern CODE = Pattern.compile("^cvc-[^:]*: ");
-    /** The words of the JDK's validator for an element at a place where others belong. */
+    /** Matches the JDK validator's message for an unexpected element. */
     private static final Pattern UNEXPECTED =
             Pattern.compile("^Invalid content was found.*?(?: One of '\\{(.*)\\}' is expected\\.)?$");
 
@@ -39,7 +39,7 @@ final class SchemaCheck {
 
     private SchemaCheck() {}
 
-    /** Made once: it takes longer than everything else that is done with a file. */
+    /** Holds the lazily compiled schema. Compiling it takes longer than all other processing of a file. */
     private static final class Artemis {
         static final Schema SCHEMA = schema();
 
@@ -54,7 +54,7 @@ final class SchemaCheck {
         }
     }
 
-    /** All that does not fit, once for each element. */
+    /** Returns all schema violations, at most one per element. */
     static List<Fault> faults(Element core) {
         var found = new LinkedHashMap<Element, String>();
         var validator = Artemis.SCHEMA.newValidator();
@@ -64,7 +64,7 @@ final class SchemaCheck {
                 @Override
                 public void error(SAXParseException fault) throws SAXException {
                     var element = (Element) validator.getProperty(CURRENT);
-                    // the first says why, what follows only that
+                    // Keep the first error, which gives the reason. Later ones only say that the element is invalid.
                     found.putIfAbsent(element == null ? core : element, fault.getMessage());
                 }
             });
@@ -98,7 +98,10 @@ final class SchemaCheck {
         return new Fault(element, name + " is not allowed here; allowed: " + allowed);
     }
 
-    /** Of very many names those that begin most alike. */
+    /**
+     * Lists the allowed element names. If there are too many, lists only those that share the longest prefix with the
+     * invalid name.
+     */
     private static String names(Element element, String all) {
         var names = Arrays.asList(all.split(", ", -1));
         if (names.size() <= NAMES_MAX) {
@@ -116,7 +119,7 @@ final class SchemaCheck {
                         .collect(Collectors.joining(", "));
     }
 
-    /** How many letters two names have in common before they part. */
+    /** Returns the length of the common prefix of two names. */
     private static int alike(String one, String other) {
         var same = 0;
         while (same < Math.min(one.length(), other.length()) && one.charAt(same) == other.charAt(same)) {

@@ -39,7 +39,7 @@ public final class SecurityReview {
     }
 
     /**
-     * Opens the key stores of the acceptors, but no port.
+     * Reviews the configuration. This opens the acceptors' key stores but no ports.
      *
      * @param artemis the configuration that was read from the two files
      */
@@ -81,7 +81,7 @@ public final class SecurityReview {
         try {
             connection.getTransportConfigurations().forEach(connector -> tlsOptions(transport, connector));
         } catch (Exception e) {
-            // the exception would show the URI, which may contain a password
+            // Do not report the exception: it would show the URI, which may contain a password.
             findings.add(Finding.mistake(describe(transport, "uri", "the uri is missing or malformed")));
         }
     }
@@ -105,7 +105,9 @@ public final class SecurityReview {
         return place(transport, option) + ": " + transport.kind.element + " '" + transport.name + "': " + text;
     }
 
-    /** The property that sets the option, else the place where the transport is defined. */
+    /**
+     * Returns the location of the property that sets the option, or else the location where the transport is defined.
+     */
     private String place(Transport transport, String option) {
         return property(transport, "." + option)
                 .or(() -> xml.elements(transport.kind.element).stream()

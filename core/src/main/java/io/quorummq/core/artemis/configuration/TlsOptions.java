@@ -36,7 +36,7 @@ final class TlsOptions {
 
     private TlsOptions() {}
 
-    /** A description of each mistake, by option. */
+    /** Returns a description of each mistake, keyed by option. */
     static Map<String, String> mistakesIn(TransportConfiguration transport) {
         var mistakes = new TreeMap<String, String>();
         var params = transport.getParams();

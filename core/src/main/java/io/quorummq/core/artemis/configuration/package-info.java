@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** A {@code broker.xml} before Artemis gets it: read with its lines, compared with the schema, rid of what has no meaning here. */
+/**
+ * Preprocesses {@code broker.xml} before Artemis parses it: reads it with line numbers, validates it against the
+ * schema, and removes unsupported elements.
+ */
 @NullMarked
 package io.quorummq.core.artemis.configuration;
 

@@ -7,8 +7,8 @@ import org.apache.activemq.artemis.core.server.ServerConsumer;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerMessagePlugin;
 
 /**
- * A browser sees what a consumer could get. Messages that are hidden lie in no list of the queue, but a browser reads its
- * pages as well.
+ * Restricts a queue browser to the messages that a consumer could receive. Hidden messages are not in the queue's
+ * in-memory lists, but a browser also reads the queue's pages.
  */
 public final class BrowserRules implements ActiveMQServerMessagePlugin {
     @Override

@@ -8,8 +8,9 @@ import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
 
 /**
- * What a consumer is not to be offered: messages that it cannot read or does not want, or any while one is being taken off it. Each
- * message notes who refused it, so that this is forgotten with the message or with the consumer.
+ * Tracks which messages must not be offered to a consumer: those that it cannot read or has rejected, and all messages
+ * while one is being removed from it. Each message records the consumers that rejected it, so the state is
+ * garbage-collected with either the message or the consumer.
  */
 public final class Refusals {
     private static final String ATTACHMENT = "quorummq-refusals";
@@ -37,7 +38,7 @@ public final class Refusals {
         return refusers != null && refusers.consumers.contains(this);
     }
 
-    /** The consumer is giving this message back and does not want it again. */
+    /** Records that the consumer is releasing this message and must not receive it again. */
     public static void refuse(ServerConsumer consumer, MessageReference ref) {
         var refusers = ref.getProtocolData(Refusers.class);
         if (refusers == null) {
@@ -47,7 +48,7 @@ public final class Refusals {
         refusers.consumers.add(of(consumer));
     }
 
-    /** Offers the consumer nothing until further notice. */
+    /** Pauses or resumes all deliveries to the consumer. */
     void hold(boolean holds) {
         isHeld = holds;
     }

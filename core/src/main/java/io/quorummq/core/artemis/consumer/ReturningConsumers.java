@@ -47,8 +47,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Core consumers whose queue was deleted. Their client would close them without a word, or not hear that they are refused when it
- * comes back with a new connection, and the application would listen to nothing for ever. Here they wait until the queue is made again.
+ * Suspends core consumers whose queue was deleted and resumes them when the queue is recreated. Otherwise the client
+ * would silently close such a consumer, or would not notice that it was rejected after a reconnect, and the application
+ * would wait forever for messages.
  */
 public final class ReturningConsumers
         implements Interceptor, ActiveMQServerQueuePlugin, ActiveMQServerConnectionPlugin, ActiveMQServerSessionPlugin {
@@ -60,12 +61,16 @@ public final class ReturningConsumers
     private final Map<Key, Waiting> waiting = new LinkedHashMap<>();
     private final Map<String, Client> clients = new ConcurrentHashMap<>();
 
-    /** What clients have of deleted queues, and will acknowledge. */
+    /** The ids of messages from deleted queues that each client still holds and will acknowledge. */
     private final Map<Key, Set<Long>> gone = new HashMap<>();
 
     private volatile boolean nobodyWaits = true;
 
-    /** @param tenants that of each user */
+    /**
+     * Creates the tracker.
+     *
+     * @param tenants returns the tenant of a user
+     */
     public ReturningConsumers(ActiveMQServer server, Function<String, TenantName> tenants) {
         this.tenants = tenants;
         this.server = server;
@@ -73,10 +78,10 @@ public final class ReturningConsumers
 
     private record Key(RemotingConnection connection, long channel, long consumer) {}
 
-    /** Where a session is served. */
+    /** The packet handler, connection and channel of a session. */
     private record Client(ServerSessionPacketHandler session, RemotingConnection connection, long channel) {}
 
-    /** What the client has sent for its consumer. */
+    /** A suspended consumer and the packets that its client has sent for it. */
     private record Waiting(ServerSessionPacketHandler session, SimpleString queue, List<Packet> packets) {}
 
     @Override
@@ -91,7 +96,10 @@ public final class ReturningConsumers
         return nobodyWaits || !isOfConsumer(packet) || isForEngine(packet, (CoreRemotingConnection) connection);
     }
 
-    /** The others, sends above all, wait for no lock, however long somebody's queue is gone. */
+    /**
+     * Returns whether the packet concerns a consumer. Other packets, especially sends, never take the lock, however
+     * long a queue stays deleted.
+     */
     private static boolean isOfConsumer(Packet packet) {
         return switch (packet.getType()) {
             case PacketImpl.SESS_ACKNOWLEDGE,
@@ -124,7 +132,7 @@ public final class ReturningConsumers
             nobodyWaits = false;
         }
         if (server.locateQueue(queue) != null) {
-            admit(queue); // it was made meanwhile
+            admit(queue); // The queue was created in the meantime.
         }
         return true;
     }
@@ -167,7 +175,10 @@ public final class ReturningConsumers
         return true;
     }
 
-    /** One of 0 takes back all before it: a client that asks for one message at a time sends two of these each time. */
+    /**
+     * Buffers a credit packet. A credit of 0 cancels all earlier credits, which keeps the buffer small: a client that
+     * fetches one message at a time sends two credit packets for each.
+     */
     static void add(SessionConsumerFlowCreditMessage credit, List<Packet> sent) {
         if (credit.getCredits() == 0) {
             sent.removeIf(SessionConsumerFlowCreditMessage.class::isInstance);
@@ -175,10 +186,13 @@ public final class ReturningConsumers
         sent.add(credit);
     }
 
-    /** Artemis does not know a message of the deleted queue, and would refuse all that the client has received. */
+    /**
+     * Returns whether an acknowledgement is for a message of the current queue. Others are dropped, because Artemis
+     * does not know the messages of the deleted queue and would reject everything that the client has received.
+     */
     private boolean isOfNewQueue(Packet ack, Key key, long message) {
         if (!gone.getOrDefault(key, Set.of()).contains(message)) {
-            gone.remove(key); // it had those before
+            gone.remove(key); // The client received the deleted queue's messages before this one.
             nobodyWaits = waiting.isEmpty() && gone.isEmpty();
             return true;
         }
@@ -189,9 +203,10 @@ public final class ReturningConsumers
     }
 
     /**
-     * Keeps a consumer whose queue was deleted.
+     * Suspends a consumer whose queue was deleted.
      *
-     * @return false for one that has to be closed: it browses, or its queue is there and it has failed
+     * @return false if the consumer must be closed instead, because it is a browser or has failed while its queue
+     *     still exists
      */
     public boolean keep(ServerConsumer consumer) {
         var client = clients.get(consumer.getSessionID());
@@ -218,10 +233,11 @@ public final class ReturningConsumers
                     consumer.getDeliveringMessages().stream()
                             .map(MessageReference::getMessageID)
                             .collect(Collectors.toSet()));
-            waiting.put(key, new Waiting(client.session, SimpleString.of(""), packets)); // for none until it is closed
+            // The empty name matches no queue until the old consumer is closed.
+            waiting.put(key, new Waiting(client.session, SimpleString.of(""), packets));
             nobodyWaits = false;
         }
-        // not by this thread, which goes through the consumers of the queue
+        // Use another thread, because this one is iterating over the queue's consumers.
         server.getExecutorFactory().getExecutor().execute(() -> exchange(known, key, client, packets));
         return true;
     }
@@ -246,7 +262,7 @@ public final class ReturningConsumers
         }
     }
 
-    /** The answer to a client that asks whether there is a message now. */
+    /** Builds the "no message" response to a client's forced delivery request. */
     private Packet nothing(SessionForceConsumerDelivery ask) {
         var answer = new CoreMessage(server.getStorageManager().generateID(), 50);
         answer.putLongProperty(ClientConsumerImpl.FORCED_DELIVERY_MESSAGE, ask.getSequence());

@@ -16,8 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What becomes of a message that cannot be converted for the consumer that it came to: it goes where the dead letters of its
- * queue go. Where that is nowhere it stays, for consumers of other protocols, and this one is not offered it again.
+ * Handles a message that cannot be converted for its consumer by moving it to the queue's dead-letter destination. If
+ * there is none, the message stays in the queue for consumers of other protocols and is not offered to this consumer
+ * again.
  */
 public final class UnreadableMessages implements SetAside, ActiveMQServerMessagePlugin {
     private static final Logger LOG = LoggerFactory.getLogger(UnreadableMessages.class);
@@ -25,15 +26,19 @@ public final class UnreadableMessages implements SetAside, ActiveMQServerMessage
     private final ActiveMQServer server;
     private final InstantSource clock;
 
-    /** @param clock the cluster's */
+    /**
+     * Creates the handler.
+     *
+     * @param clock the cluster clock
+     */
     public UnreadableMessages(ActiveMQServer server, InstantSource clock) {
         this.server = server;
         this.clock = clock;
     }
 
     /**
-     * The caller is delivering to this consumer, so the message is taken off it later, and nothing else is given to it before: a
-     * core client acknowledges all that came before what it got.
+     * Removes the message from the consumer asynchronously, because the caller is in the middle of delivering to it.
+     * Deliveries are paused until then, because a core client's acknowledgement also covers all earlier messages.
      */
     @Override
     public void setAside(ServerConsumer consumer, MessageReference ref, Throwable reason) {
@@ -49,7 +54,7 @@ public final class UnreadableMessages implements SetAside, ActiveMQServerMessage
         try {
             var ref = consumer.removeReferenceByID(id);
             if (ref == null) {
-                return; // the consumer has gone, and gave it back
+                return; // The consumer has closed and released the message.
             }
             LOG.warn(
                     "Queue {}: message {} cannot be converted for a consumer and will be dead-lettered"
@@ -67,7 +72,7 @@ public final class UnreadableMessages implements SetAside, ActiveMQServerMessage
             LOG.error("Queue {}: failed to remove unconvertible message {} from its consumer", queue.getName(), id, e);
         } finally {
             refusals.hold(false);
-            queue.resetAllIterators(); // back to what was refused meanwhile
+            queue.resetAllIterators(); // Revisit the messages that were skipped while deliveries were paused.
             queue.deliverAsync();
         }
     }

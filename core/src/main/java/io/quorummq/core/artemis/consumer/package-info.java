@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** What JMS and AMQP consumers are given. */
+/** Rules for which messages JMS and AMQP consumers receive. */
 @NullMarked
 package io.quorummq.core.artemis.consumer;
 

@@ -6,12 +6,13 @@ import org.apache.activemq.artemis.protocol.amqp.broker.AMQPStandardMessage;
 import org.apache.activemq.artemis.protocol.amqp.util.NettyReadable;
 import org.apache.qpid.proton.codec.ReadableBuffer;
 
-/** A copy of a stored AMQP message that may be changed for one delivery. */
+/** A copy of a stored AMQP message that can be modified for a single delivery. */
 final class AmqpCopy extends AMQPStandardMessage {
     AmqpCopy(AMQPStandardMessage stored) {
         super(stored.getMessageFormat(), bytes(stored.getSendBuffer(1, null)), null);
         setMessageID(stored.getMessageID());
-        // a consumer that refuses what it got is not to be offered the stored message again
+        // Forward rejections to the stored message, so that it is not offered again to a consumer that rejected the
+        // copy.
         rejectedConsumers = new HashSet<>() {
             private static final long serialVersionUID = 1L;
 

@@ -12,12 +12,12 @@ import org.apache.activemq.artemis.protocol.amqp.converter.CoreAmqpConverter;
 import org.apache.activemq.artemis.protocol.amqp.proton.AmqpSupport;
 import org.apache.activemq.artemis.protocol.amqp.proton.ProtonServerSenderContext;
 
-/** A message as an AMQP consumer gets it. */
+/** Converts a stored message for an AMQP consumer. */
 final class AmqpForm implements Form {
     @Override
     public Message of(Message stored, ServerConsumer consumer) throws Exception {
         if (stored instanceof AMQPMessage amqp) {
-            // a paged message may be read again before it is written, without the correction
+            // Deliver a copy, because a paged message may be reloaded without the correction before it is written.
             return DeliveryModes.amqp(
                     stored, ClaimedLength.correct(amqp) ? new AmqpCopy((AMQPStandardMessage) amqp) : amqp);
         }
@@ -32,7 +32,7 @@ final class AmqpForm implements Form {
         return DeliveryModes.amqp(stored, converted);
     }
 
-    /** What the broker noted of a dead letter is an annotation in AMQP. */
+    /** Copies the broker's dead-letter properties to AMQP message annotations. */
     private static void annotate(AMQPMessage converted, Message stored) {
         if (stored.getBrokerProperty(Message.HDR_ORIGINAL_QUEUE) == null) {
             return;
@@ -45,7 +45,7 @@ final class AmqpForm implements Form {
         converted.reencode();
     }
 
-    /** Another broker may take core messages within AMQP ones. */
+    /** Returns whether the consumer is another broker that accepts core messages tunneled in AMQP. */
     private static boolean takesCore(ServerConsumer consumer) {
         return consumer.getProtocolContext() instanceof ProtonServerSenderContext link
                 && AmqpSupport.verifyOfferedCapabilities(link.getSender(), CORE_MESSAGE_TUNNELING_SUPPORT);

@@ -8,8 +8,9 @@ import org.apache.activemq.artemis.core.server.ServerConsumer;
 import org.apache.activemq.artemis.protocol.amqp.proton.ProtonServerSenderContext;
 
 /**
- * Which messages a consumer has tried that ended without a word about them. It gets them in order, so that it can have been given the
- * first of them, and was working on it; the others were fetched ahead and cost no attempt. Artemis counts all of them or none.
+ * Decides which unacknowledged messages count as a delivery attempt when a consumer ends. A consumer processes messages
+ * in order, so only the first can have reached the application; the others were prefetched and do not count. Artemis
+ * counts either all of them or none.
  */
 public final class Attempts {
     private static final String TRIED = "quorummq-tried";
@@ -18,22 +19,30 @@ public final class Attempts {
     private final Predicate<ProtonServerSenderContext> failedAtFirst;
 
     /**
-     * Blames nobody yet.
+     * Creates the tracker.
      *
-     * @param isNodeEnding whether consumers end because the node does: then no message is to blame
-     * @param failedAtFirst whether an AMQP client vanished while it may have been working on the first message that it had
+     * @param isNodeEnding whether consumers are closing because the node is stopping, in which case no attempt is
+     *     counted
+     * @param failedAtFirst whether an AMQP client disconnected abruptly while it may have been processing its first
+     *     message
      */
     public Attempts(BooleanSupplier isNodeEnding, Predicate<ProtonServerSenderContext> failedAtFirst) {
         this.isNodeEnding = isNodeEnding;
         this.failedAtFirst = failedAtFirst;
     }
 
-    /** This message, and not the first, is why the consumer is about to be cut off. */
+    /**
+     * Charges the delivery attempt to this message instead of the first one, because it is why the consumer is about to
+     * be disconnected.
+     */
     public static void blame(ServerConsumer consumer, MessageReference ref) {
         consumer.addAttachment(TRIED, ref.getMessageID());
     }
 
-    /** Takes the attempt back from what was only fetched ahead; called for one message after the other, in their order. */
+    /**
+     * Decrements the delivery count of a released message that was only prefetched. Must be called for each message in
+     * delivery order.
+     */
     void givenBack(ServerConsumer consumer, MessageReference ref, boolean failed) {
         if (!isTried(consumer, ref, failed)) {
             ref.decrementDeliveryCount();

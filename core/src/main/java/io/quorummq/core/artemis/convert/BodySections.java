@@ -18,12 +18,12 @@ import org.apache.qpid.proton.amqp.messaging.Footer;
 import org.apache.qpid.proton.amqp.messaging.Section;
 import org.apache.qpid.proton.codec.ReadableBuffer;
 
-/** The sections of an AMQP message's body, as often as the sender wrote them; Artemis itself looks at the first alone. */
+/** Decodes all body sections of an AMQP message. Artemis itself reads only the first. */
 public final class BodySections {
     private BodySections() {}
 
     /**
-     * All of them: one value, or any number of data or sequence sections.
+     * Returns the body sections: either one value section, or any number of data or sequence sections.
      *
      * @throws UnsafeEncodingException if the body is nested too deeply or has too many values
      */
@@ -31,12 +31,15 @@ public final class BodySections {
         return read(message, encoded -> decoded(encoded, false));
     }
 
-    /** The same, followed by the footer if there is one. */
+    /** Returns the body sections, followed by the footer if there is one. */
     static List<Section> withFooter(AMQPMessage message) {
         return read(message, encoded -> decoded(encoded, true));
     }
 
-    /** Reads the encoding of a whole message. Artemis copies it to a pooled buffer if it has delivery annotations. */
+    /**
+     * Passes the encoding of a whole message to the reader. If the message has delivery annotations, Artemis copies it
+     * to a pooled buffer, which is released afterward.
+     */
     public static <T> T read(AMQPMessage message, Function<ReadableBuffer, T> reader) {
         ClaimedLength.correct(message);
         var encoded = message instanceof AMQPLargeMessage large ? large.getData() : message.getSendBuffer(1, null);

@@ -10,28 +10,29 @@ import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
 
 /**
- * When the browsers of a core client learn that there is nothing more. A client that has nothing left asks for delivery at once, and
- * takes the marker that comes then for the end. The credit that it gave back before may arrive after that: Artemis sends the marker
- * although messages wait for the credit.
+ * Delays the end-of-queue marker for the browsers of a core client until all messages have been sent. A client with an
+ * empty buffer requests a forced delivery and treats the resulting marker as the end of the queue. Credit that it
+ * returned earlier can arrive after that request, so Artemis would send the marker while messages are still waiting for
+ * credit.
  */
 final class BrowserEnds {
-    /** Consumers that are closed go by themselves. */
+    /** Keys are weak, so closed consumers are removed automatically. */
     private final Map<ServerConsumer, Browser> browsers = Collections.synchronizedMap(new WeakHashMap<>());
 
-    /** What is known of one browser; all of it happens on the queue's own thread. */
+    /** The state of one browser. Accessed only on the queue's executor. */
     private static final class Browser {
         private boolean isAtEnd;
         private Optional<MessageReference> marker = Optional.empty();
     }
 
-    /** A message is about to be sent, unless it has to wait. */
+    /** Records that a message is available for the consumer, even if it has to wait for credit. */
     void offered(ServerConsumer consumer) {
         if (consumer.isBrowseOnly()) {
             of(consumer).isAtEnd = false;
         }
     }
 
-    /** Whether this is the marker, and comes too early: then it is kept. */
+    /** Holds back the message and returns true if it is a premature end marker. */
     boolean keeps(ServerConsumer consumer, MessageReference ref) {
         if (!consumer.isBrowseOnly()
                 || of(consumer).isAtEnd
@@ -42,7 +43,7 @@ final class BrowserEnds {
         return true;
     }
 
-    /** The browser has got all there is; gives the marker that was kept for that. */
+    /** Records that the browser has received all messages, and returns the marker that was held back, if any. */
     Optional<MessageReference> reached(ServerConsumer consumer) {
         var browser = of(consumer);
         var marker = browser.marker;

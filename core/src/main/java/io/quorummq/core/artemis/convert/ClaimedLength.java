@@ -9,16 +9,19 @@ import org.apache.activemq.artemis.protocol.amqp.broker.AMQPStandardMessage;
 import org.apache.qpid.proton.codec.EncodingCodes;
 
 /**
- * Qpid JMS counts three bytes for half a surrogate pair and writes one: the text claims to go on behind the end of its message,
- * and no AMQP client can read it.
+ * Corrects the string length in AMQP text messages from Qpid JMS. For an unpaired surrogate, Qpid JMS counts three
+ * bytes but writes one, so the declared length extends past the end of the message and no AMQP client can read it.
  */
 final class ClaimedLength {
-    /** The descriptor of a body that is one value. */
+    /** The descriptor of an AMQP value section. */
     private static final byte[] VALUE = {0, 0x53, 0x77};
 
     private ClaimedLength() {}
 
-    /** Has the text end where the message does; what is not such a text stays as it is. Returns whether it did. */
+    /**
+     * Shortens a declared string length that extends past the end of the message, and returns whether it did. Other
+     * messages are unchanged.
+     */
     static boolean correct(AMQPMessage message) {
         if (!(message instanceof AMQPStandardMessage) || message.getDeliveryAnnotations() != null) {
             return false;

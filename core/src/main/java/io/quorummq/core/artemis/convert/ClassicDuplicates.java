@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * id, and Artemis would apply them to the first match.
  */
 public final class ClassicDuplicates {
-    /** How the reasons begin that a consumer and the session of an application server give. */
+    /** The prefixes of the rejection reasons given by a consumer and by an application server session. */
     private static final List<String> REASONS = List.of("Suppressing duplicate delivery", "Duplicate delivery to");
 
     /** The id of the message that the acknowledgement being processed by this thread rejects as a duplicate. */
@@ -48,7 +48,9 @@ public final class ClassicDuplicates {
         this.isRewound = isRewound;
     }
 
-    /** Must see each incoming OpenWire command, on the thread that processes it next. */
+    /**
+     * Inspects an incoming OpenWire command. Must be called for every command, on the thread that will process it next.
+     */
     public static void inspect(Object command) throws ReflectiveOperationException {
         if (command.getClass().getName().equals("org.apache.activemq.command.MessageAck")
                 && get(command, "getPoisonCause") instanceof Throwable cause
@@ -59,7 +61,10 @@ public final class ClassicDuplicates {
         }
     }
 
-    /** Whether the message is being rejected only as a duplicate. If so, its next deliveries pass the detection. */
+    /**
+     * Returns whether the message is being rejected only as a duplicate. If so, its later deliveries bypass the
+     * detection.
+     */
     public static boolean takeRejection(MessageReference ref) {
         var id = REJECTED_ID.get();
         REJECTED_ID.remove();
@@ -70,7 +75,7 @@ public final class ClassicDuplicates {
         return true;
     }
 
-    /** Returns the reference to hand to the session of this consumer. */
+    /** Returns the reference to pass to the session of this consumer. */
     MessageReference forDelivery(MessageReference ref, ServerConsumer consumer, SessionCallback session)
             throws ReflectiveOperationException {
         if (!OpenWire.PROTOCOL.equals(consumer.getConnectionProtocolName())) {
@@ -92,7 +97,7 @@ public final class ClassicDuplicates {
         return Boolean.TRUE.equals(get(session, "getConnection", "getState", "getInfo", "isFaultTolerant"));
     }
 
-    /** Calls one getter after the other. This module does not depend on the OpenWire classes. */
+    /** Calls a chain of getters by reflection, because this module does not depend on the OpenWire classes. */
     private static @Nullable Object get(Object target, String... getters) throws ReflectiveOperationException {
         Object value = target;
         for (var i = 0; i < getters.length && value != null; i++) {
@@ -101,7 +106,10 @@ public final class ClassicDuplicates {
         return value;
     }
 
-    /** Artemis attaches the id of the converted message to its reference, to match acknowledgements, just before it sends it. */
+    /**
+     * A reference that renumbers the OpenWire message id. Just before sending, Artemis attaches the converted message's
+     * id to the reference in order to match acknowledgements.
+     */
     private final class RenumberingReference extends GroupFirstMessageReference {
         private final MessageReference shown;
         private final ServerConsumer consumer;

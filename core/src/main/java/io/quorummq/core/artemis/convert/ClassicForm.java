@@ -8,7 +8,10 @@ import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
 
-/** A message as it is for consumers of ActiveMQ Classic; for any other as the form before says. */
+/**
+ * Adapts a message for ActiveMQ Classic consumers. For other consumers it returns the result of the wrapped converter
+ * unchanged.
+ */
 record ClassicForm(Form form, RequestIds ids) implements Form {
     private static final String CONSUMER = "Consumer.";
     private static final SimpleString INTERNAL = SimpleString.of(InternalProperties.PREFIX);
@@ -34,8 +37,8 @@ record ClassicForm(Form form, RequestIds ids) implements Form {
     }
 
     /**
-     * From a queue {@code Consumer.NAME.VirtualTopic.X} a message comes under this name. Artemis gives it the topic's, and a client
-     * with two such queues on a connection takes the second copy for a duplicate and rejects it.
+     * Sets the message's destination to the name of the {@code Consumer.NAME.VirtualTopic.X} queue. Artemis uses the
+     * topic name, so a client with two such queues on one connection would reject the second copy as a duplicate.
      */
     private static Message comingFrom(SimpleString queue, Message stored, Message shown) {
         var named = changeable(stored, shown);

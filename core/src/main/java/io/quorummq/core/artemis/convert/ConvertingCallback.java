@@ -16,8 +16,8 @@ import org.apache.activemq.artemis.spi.core.protocol.SessionCallback;
 import org.apache.activemq.artemis.spi.core.remoting.ReadyListener;
 
 /**
- * Stands between the engine and the session of a client, and hands it messages as its protocol has them. Artemis would cut the
- * client off at a message that it cannot convert.
+ * Wraps a client session's callback and converts each message to the session's protocol. Artemis itself would
+ * disconnect the client when a message cannot be converted.
  */
 public final class ConvertingCallback implements SessionCallback {
     private final SessionCallback session;
@@ -30,9 +30,10 @@ public final class ConvertingCallback implements SessionCallback {
     private final BrowserEnds browserEnds = new BrowserEnds();
 
     /**
-     * Makes one for this session.
+     * Wraps the callback of one session.
      *
-     * @param kept whether a core consumer stays without a queue, so that its client is not to close it
+     * @param kept whether a core consumer is retained without its queue, in which case the client must not be told
+     *     to close it
      */
     public ConvertingCallback(
             SessionCallback session,
@@ -56,7 +57,7 @@ public final class ConvertingCallback implements SessionCallback {
         if (browserEnds.keeps(consumer, ref)) {
             return 0;
         }
-        SymbolCache.limit(); // the threads that deliver also decode what they read from pages
+        SymbolCache.limit(); // Delivery threads also decode the messages that they read from pages.
         var stored = ref.getMessage();
         return stored instanceof AMQPMessage && session instanceof AMQPSessionCallback
                 ? send(ref, stored, consumer, deliveryCount)
@@ -80,7 +81,7 @@ public final class ConvertingCallback implements SessionCallback {
 
     @Override
     public int sendLargeMessage(MessageReference ref, ServerConsumer consumer, long bodySize, int deliveryCount) {
-        // only core messages come this way, to core consumers
+        // This path is used only for core messages to core consumers.
         var stored = (ICoreMessage) ref.getMessage();
         return session.sendLargeMessage(
                 shown(ref, stored, DeliveryModes.head(stored)), consumer, bodySize, deliveryCount);
@@ -88,13 +89,14 @@ public final class ConvertingCallback implements SessionCallback {
 
     @Override
     public boolean updateDeliveryCountAfterCancel(ServerConsumer consumer, MessageReference ref, boolean failed) {
-        // an OpenWire client says what its application had, or nothing if it vanished; the other protocols do not know
+        // An OpenWire client reports which messages its application received, unless it disconnected abruptly. The
+        // other protocols do not report this.
         var isTried = session.updateDeliveryCountAfterCancel(consumer, ref, failed);
         attempts.givenBack(consumer, ref, failed || isTried);
         return true;
     }
 
-    // --- as the session does -----------------------------------------------------------------------------------------
+    // The remaining methods delegate to the wrapped callback.
 
     @Override
     public int sendLargeMessageContinuation(
@@ -138,7 +140,10 @@ public final class ConvertingCallback implements SessionCallback {
         session.closed();
     }
 
-    /** A core client that is told so closes its consumer without a word to the application, which then waits for ever. */
+    /**
+     * Disconnects a consumer, unless it is a retained core consumer. A core client would close the consumer without
+     * notifying the application, which would then wait forever.
+     */
     @Override
     public void disconnect(ServerConsumer consumer, String errorMessage) {
         if (!(session instanceof CoreSessionCallback) || !kept.test(consumer)) {

@@ -4,11 +4,14 @@ package io.quorummq.core.artemis.convert;
 import org.apache.activemq.artemis.api.core.ICoreMessage;
 import org.apache.activemq.artemis.core.message.impl.CoreMessage;
 
-/** Copies of stored core messages, to be changed for one consumer. */
+/** Copies stored core messages so that they can be modified for one consumer. */
 final class CoreCopy {
     private CoreCopy() {}
 
-    /** With its body, also where that lies in a file: OpenWire, STOMP and MQTT have it in one piece. */
+    /**
+     * Copies a message including its body, even if the body is stored in a large message file. OpenWire, STOMP and MQTT
+     * need the body in one piece.
+     */
     static ICoreMessage of(ICoreMessage stored) {
         if (!stored.isLargeMessage()) {
             return stored.copy();
@@ -19,7 +22,7 @@ final class CoreCopy {
         return copy;
     }
 
-    /** Without the body of a large message. */
+    /** Copies a message, omitting the body if it is a large message. */
     static ICoreMessage head(ICoreMessage stored) {
         if (!stored.isLargeMessage()) {
             return stored.copy();

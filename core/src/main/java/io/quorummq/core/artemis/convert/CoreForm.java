@@ -28,11 +28,12 @@ import org.apache.qpid.proton.amqp.messaging.Section;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An AMQP message as a consumer of the core protocol gets it, or of another one that knows core messages alone. Artemis'
- * converter throws at types that AMQP allows and core messages do not have; it is given values that it can take.
+ * Converts an AMQP message for consumers of the core protocol and of other protocols that handle only core messages.
+ * Artemis' converter throws on AMQP types that core messages lack, so such values are replaced with supported ones
+ * first.
  */
 final class CoreForm implements Form {
-    /** Annotations that Artemis takes for numbers without a look. */
+    /** The annotations that Artemis casts to numbers without checking. */
     private static final Set<String> TIMES =
             Set.of("x-opt-delivery-time", "x-opt-delivery-delay", AMQPMessageSupport.X_OPT_INGRESS_TIME);
 
@@ -49,7 +50,7 @@ final class CoreForm implements Form {
     }
 
     private ICoreMessage converted(AMQPMessage message) throws ConversionException {
-        message.getPropertyNames(); // has them decoded
+        message.getPropertyNames(); // Forces the properties to be decoded.
         var properties = AMQPMessageBrokerAccessor.getDecodedApplicationProperties(message);
         var annotations = AMQPMessageBrokerAccessor.getDecodedMessageAnnotations(message);
         var sections = BodySections.withFooter(message);
@@ -71,14 +72,18 @@ final class CoreForm implements Form {
                 properties == null ? null : new ApplicationProperties(CoreValues.properties(properties.getValue())),
                 body,
                 footer == null ? null : new Footer(annotations(footer.getValue())));
-        converted.removeProperty(EnqueueStamp.PROPERTY); // STOMP and OpenWire consumers would see it
+        // STOMP and OpenWire consumers would otherwise see this property.
+        converted.removeProperty(EnqueueStamp.PROPERTY);
         if (head != null && head.getMessageId() != null) {
             ids.show(head.getMessageId(), head.getReplyTo() != null, converted);
         }
         return converted;
     }
 
-    /** Artemis encodes most of what core messages do not have, so that an AMQP consumer gets it back. */
+    /**
+     * Converts annotation values where needed. Artemis itself encodes most types that core messages lack, so that an
+     * AMQP consumer gets the original value back.
+     */
     private static Map<Symbol, Object> annotations(@Nullable Map<?, ?> values) {
         var converted = new HashMap<Symbol, Object>();
         if (values != null) {

@@ -16,11 +16,11 @@ import org.apache.qpid.proton.amqp.UnsignedLong;
 import org.apache.qpid.proton.amqp.UnsignedShort;
 import org.jspecify.annotations.Nullable;
 
-/** The values of AMQP as those that core messages can hold: each in the nearest type, and what has none as text. */
+/** Converts AMQP values to the closest type that a core message can hold, or to a string if there is none. */
 final class CoreValues {
     private CoreValues() {}
 
-    /** The properties that a core message can hold; a sequence of a group that is no number is left out. */
+    /** Converts application properties. A group sequence that is not a number is dropped. */
     static Map<String, Object> properties(Map<?, ?> values) {
         var properties = map(values);
         if (properties.containsKey(MessageUtil.JMSXGROUPSEQ)
@@ -36,7 +36,7 @@ final class CoreValues {
         return converted;
     }
 
-    @SuppressWarnings("JavaUtilDate") // what proton-j gives
+    @SuppressWarnings("JavaUtilDate") // proton-j decodes timestamps as java.util.Date.
     static @Nullable Object of(@Nullable Object value) {
         if (value == null
                 || value instanceof String
@@ -63,7 +63,10 @@ final class CoreValues {
         return bytes;
     }
 
-    /** An unsigned number keeps its width where it fits, and takes the next one where it does not. */
+    /**
+     * Converts a number. An unsigned number becomes the signed type of the same width if it fits, and the next wider
+     * type otherwise.
+     */
     private static Object number(Number number) {
         if (number instanceof UnsignedByte small) {
             return fits(small.byteValue() >= 0, small.byteValue(), small.shortValue());

@@ -10,8 +10,8 @@ import org.apache.qpid.proton.amqp.Decimal32;
 import org.apache.qpid.proton.amqp.Decimal64;
 
 /**
- * The numbers that AMQP's decimal types hold, of which proton-j keeps the bits alone: IEEE 754-2008 in its binary integer
- * encoding.
+ * Decodes AMQP's decimal types, for which proton-j keeps only the raw bits. The format is IEEE 754-2008 binary integer
+ * decimal encoding.
  */
 final class Decimals {
     private static final int BITS_32 = 32;
@@ -20,7 +20,7 @@ final class Decimals {
 
     private Decimals() {}
 
-    /** The value of a decimal; empty for what is none, and for infinities and what is not a number. */
+    /** Returns the value of an AMQP decimal, or empty for other types, infinities and NaN. */
     static Optional<BigDecimal> of(Object value) {
         if (value instanceof Decimal32 decimal) {
             return decoded(BigInteger.valueOf(Integer.toUnsignedLong(decimal.getBits())), BITS_32, 8, 101);
@@ -42,7 +42,7 @@ final class Decimals {
         if (field(bits, belowSign - 4, 4) == 0b1111) {
             return Optional.empty();
         }
-        // two bits that are set say that the coefficient begins with 100, which is not written
+        // If the two bits after the sign are set, the coefficient has the implicit prefix 100.
         var isLong = field(bits, belowSign - 2, 2) == 0b11;
         var coefficientBits = belowSign - exponentBits - (isLong ? 2 : 0);
         var coefficient = bits.mod(BigInteger.ONE.shiftLeft(coefficientBits));

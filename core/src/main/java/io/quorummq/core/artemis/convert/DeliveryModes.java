@@ -9,15 +9,21 @@ import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessage;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPStandardMessage;
 import org.apache.activemq.artemis.reader.MessageUtil;
 
-/** Messages that are stored although their sender did not ask for it: the engine takes them for durable, receivers see what was sent. */
+/**
+ * Preserves the delivery mode of non-persistent messages that the broker stores anyway. The engine treats them as
+ * durable, but consumers see the mode that they were sent with.
+ */
 public final class DeliveryModes {
-    /** Artemis shows no client a property that begins like this; on messages that were sent as non-persistent. */
+    /**
+     * The property that marks a message that was sent as non-persistent. Artemis hides properties with this prefix from
+     * clients.
+     */
     public static final SimpleString NON_PERSISTENT =
             SimpleString.of(MessageUtil.CONNECTION_ID_PROPERTY_NAME + "_QMQ_NON_PERSISTENT");
 
     private DeliveryModes() {}
 
-    /** Has the engine store the message. */
+    /** Makes a non-persistent message durable and marks it, so that its original mode can be restored. */
     public static void makeDurable(Message message) {
         message.putExtraBytesProperty(NON_PERSISTENT, new byte[] {1});
         message.setDurable(true);
@@ -27,14 +33,14 @@ public final class DeliveryModes {
         return stored.getExtraBytesProperty(NON_PERSISTENT) == null;
     }
 
-    /** The message for a core consumer: what was stored, or what that was converted to. */
+    /** Restores the original delivery mode for a core consumer, on either the stored message or its converted form. */
     static Message core(Message stored, Message converted) {
         return isStoredAsSent(stored)
                 ? converted
                 : asSent(converted == stored ? CoreCopy.of((ICoreMessage) stored) : converted);
     }
 
-    /** The same without the body of a large message, which is sent apart. */
+    /** Restores the original delivery mode on the headers of a large message, whose body is sent separately. */
     static Message head(ICoreMessage stored) {
         return isStoredAsSent(stored) ? stored : asSent(CoreCopy.head(stored));
     }
@@ -46,8 +52,8 @@ public final class DeliveryModes {
     }
 
     /**
-     * The message for an AMQP consumer, likewise. Not a large one: its header lies in a file with its body, and a copy of that, as
-     * in a dead-letter queue, would not be stored.
+     * Restores the original delivery mode for an AMQP consumer. Large messages are excluded: their header is in the
+     * same file as their body, so a later copy, such as one in a dead-letter queue, would not be stored.
      */
     static AMQPMessage amqp(Message stored, AMQPMessage converted) {
         if (isStoredAsSent(stored) || converted instanceof AMQPLargeMessage) {

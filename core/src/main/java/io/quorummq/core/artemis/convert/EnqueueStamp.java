@@ -6,7 +6,10 @@ import org.apache.activemq.artemis.reader.MessageUtil;
 
 /** The property in which the broker records when a message arrived. It is not meant for consumers. */
 public final class EnqueueStamp {
-    /** Artemis hides names that begin like this from JMS applications, in its core client and in its conversion to AMQP. */
+    /**
+     * The property name. Artemis hides names with this prefix from JMS applications, both in its core client and in its
+     * conversion to AMQP.
+     */
     public static final SimpleString PROPERTY =
             SimpleString.of(MessageUtil.CONNECTION_ID_PROPERTY_NAME + "_QMQ_ENQUEUED");
 

@@ -4,13 +4,14 @@ package io.quorummq.core.artemis.convert;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
 
-/** What a stored message is to the consumers of one protocol. */
+/** Converts a stored message for the consumers of one protocol. */
 @FunctionalInterface
 interface Form {
     /**
-     * Leaves the message as it is, and returns it where the consumer can have it so.
+     * Returns the message to deliver, which is the stored message itself if no conversion is needed. Never modifies the
+     * stored message.
      *
-     * @throws Exception if it cannot be converted
+     * @throws Exception if the message cannot be converted
      */
     Message of(Message stored, ServerConsumer consumer) throws Exception;
 }

@@ -18,8 +18,8 @@ import org.apache.qpid.proton.amqp.DescribedType;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The values of a map, stream or list message as JSON: numbers, booleans, null, objects and arrays as such, bytes as
- * Base64 and everything else as its text.
+ * Renders the values of a map, stream or list message as JSON. Numbers, booleans, null, maps and lists become their
+ * JSON equivalents, bytes become Base64, and everything else becomes a string.
  */
 public final class JsonText {
     private static final JsonFactory JSON = new JsonFactory();
@@ -27,7 +27,7 @@ public final class JsonText {
 
     private JsonText() {}
 
-    /** The value as one JSON text. */
+    /** Returns the value as JSON text. */
     public static String of(Object value) {
         var text = new StringWriter();
         try (var json = JSON.createGenerator(text)) {
@@ -75,7 +75,7 @@ public final class JsonText {
         }
     }
 
-    /** Whole numbers of any width, unsigned ones of AMQP included, are written digit by digit. */
+    /** Writes a number. Integers of any width, including AMQP's unsigned types, are written exactly. */
     private static void writeNumber(JsonGenerator json, Number number) throws IOException {
         var decimal = Decimals.of(number);
         if (decimal.isPresent()) {

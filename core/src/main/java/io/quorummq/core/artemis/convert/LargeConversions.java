@@ -7,7 +7,9 @@ import java.util.function.IntSupplier;
 import java.util.function.ToLongFunction;
 import org.apache.activemq.artemis.api.core.Message;
 
-/** Limits the total size of the large bodies that are being converted at the same time, for consumers of all queues. */
+/**
+ * Limits the total size of the large bodies that are being converted concurrently, across the consumers of all queues.
+ */
 public final class LargeConversions {
     private static final int UNIT_BYTES = 256 << 10;
     /** The waiting thread holds locks of its consumer, so it must not wait forever. */
@@ -17,14 +19,18 @@ public final class LargeConversions {
     private final int unitsMax;
     private final Semaphore units;
 
-    /** @param bodyBytes how many bytes reading the body of a message brings into memory */
+    /**
+     * Creates the limiter.
+     *
+     * @param bodyBytes returns how many bytes are loaded into memory when a message's body is read
+     */
     public LargeConversions(long bytesMax, ToLongFunction<Message> bodyBytes) {
         this.bodyBytes = bodyBytes;
         this.unitsMax = Math.toIntExact(Math.max(1, bytesMax / UNIT_BYTES));
         this.units = new Semaphore(unitsMax, true);
     }
 
-    /** Runs the conversion of this message as soon as there is room for it. */
+    /** Runs the conversion of a message as soon as the limit allows it. */
     int run(Message message, IntSupplier conversion) {
         var needed = (int) Math.min(unitsMax, bodyBytes.applyAsLong(message) / UNIT_BYTES);
         if (needed <= 0 || !acquire(needed)) {

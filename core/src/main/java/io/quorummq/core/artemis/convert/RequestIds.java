@@ -19,20 +19,20 @@ import org.apache.activemq.artemis.utils.UUIDGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ids of requests that clients of one protocol sent and those of another got. A core client can show an id of 16 bytes alone, one
- * of ActiveMQ Classic a text that ends with numbers, so they get one that stands for the sender's; in the answer the sender's own takes
- * its place again.
+ * Translates the message ids of requests between protocols, so that replies can be correlated. A core client can only
+ * represent 16-byte ids, and an ActiveMQ Classic client only strings that end in numbers, so these clients get a
+ * substitute id. In the reply's correlation id, the substitute is replaced with the requester's original id.
  */
 public final class RequestIds implements ActiveMQServerMessagePlugin {
-    /** Some hundred bytes each. */
+    /** The maximum number of remembered ids. Each takes a few hundred bytes. */
     private static final int REMEMBERED_MAX = 50_000;
 
-    /** A client chooses its ids, so their length needs a limit too. */
+    /** The maximum length of a remembered id. Clients choose their ids, so the length must be limited too. */
     private static final int ID_CHARACTERS_MAX = 256;
 
     private static final String PREFIX = "ID:";
     private static final SimpleString CLASSIC_ID = SimpleString.of(OpenWire.MESSAGE_ID);
-    /** Stands between the id of the node and the number of the message, in what a client of ActiveMQ Classic is shown. */
+    /** The separator between the node id and the message number in the id that an ActiveMQ Classic client sees. */
     private static final String NUMBERED = ":-1:-1:";
 
     private final Map<String, String> senders = Collections.synchronizedMap(new LinkedHashMap<>() {
@@ -44,13 +44,13 @@ public final class RequestIds implements ActiveMQServerMessagePlugin {
         }
     });
 
-    /** Gives the converted form of a message its id, which is the same at every delivery. */
+    /** Sets the substitute id on a converted message. The id is the same for every delivery. */
     void show(Object sent, boolean isRequest, ICoreMessage converted) {
         var id = AMQPMessageIdHelper.INSTANCE.toMessageIdString(sent);
         var unique = sent instanceof java.util.UUID own
                 ? own
                 : java.util.UUID.nameUUIDFromBytes(id.getBytes(StandardCharsets.UTF_8));
-        // core clients take every id for one of this type
+        // Core clients assume that every id has this UUID type.
         var shown = new UUID(
                 UUID.TYPE_TIME_BASED,
                 UUIDGenerator.getInstance().fromJavaUUID(unique).asBytes());
@@ -60,7 +60,10 @@ public final class RequestIds implements ActiveMQServerMessagePlugin {
         }
     }
 
-    /** A client of ActiveMQ Classic is shown the number of a message that none of its kind has sent. */
+    /**
+     * Remembers the id that an ActiveMQ Classic client sees for a request from another protocol. That id is derived
+     * from the message number.
+     */
     void showNumber(Message message) {
         if (isRequest(message) && message.getUserID() != null && !message.containsProperty(CLASSIC_ID)) {
             var id = message.getMessageID();
@@ -79,14 +82,17 @@ public final class RequestIds implements ActiveMQServerMessagePlugin {
         return message.containsProperty(MessageUtil.REPLYTO_HEADER_NAME);
     }
 
-    /** Remembers a request of ActiveMQ Classic; looks whether the message answers one by the id that its sender was shown. */
+    /**
+     * Remembers the id of a request from an ActiveMQ Classic client. If the message is a reply that refers to a
+     * substitute id, restores the original id.
+     */
     @Override
     public void beforeSend(
             ServerSession session, Transaction tx, Message message, boolean direct, boolean noAutoCreateQueue) {
         if (message instanceof ICoreMessage && isRequest(message) && message.containsProperty(CLASSIC_ID)) {
             remember(PREFIX + message.getUserID(), message.getStringProperty(CLASSIC_ID));
         }
-        // the head of a large AMQP message is stored already
+        // The header of a large AMQP message is already stored and cannot be changed.
         if ((message instanceof ICoreMessage || !message.isLargeMessage())
                 && message.getCorrelationID() instanceof CharSequence shown) {
             var id = sendersOwn(shown.toString());
@@ -100,6 +106,7 @@ public final class RequestIds implements ActiveMQServerMessagePlugin {
     private @Nullable String sendersOwn(String shown) {
         var number = shown.indexOf(NUMBERED);
         var id = senders.get(number < 0 ? shown : shown.substring(number));
-        return id == null || number < 0 ? id : senders.getOrDefault(id, id); // an AMQP client's was changed before
+        // The id of an AMQP request was substituted twice.
+        return id == null || number < 0 ? id : senders.getOrDefault(id, id);
     }
 }

@@ -4,7 +4,10 @@ package io.quorummq.core.artemis.convert;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
 
-/** Takes a message from a consumer that cannot be shown it, so that it gets those behind it. */
+/**
+ * Removes a message from a consumer for which it cannot be converted, so that the consumer can receive the following
+ * messages.
+ */
 @FunctionalInterface
 public interface SetAside {
     void setAside(ServerConsumer consumer, MessageReference ref, Throwable reason);

@@ -7,7 +7,10 @@ import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.impl.GroupFirstMessageReference;
 import org.jspecify.annotations.Nullable;
 
-/** A message in delivery that shows its consumer another form of itself; all else is that of the stored one. */
+/**
+ * A message reference that presents a converted message to its consumer and delegates everything else to the stored
+ * reference.
+ */
 public final class ShownReference extends GroupFirstMessageReference {
     private static final int SMALL_BYTES_MAX = 4 << 10;
 
@@ -24,13 +27,16 @@ public final class ShownReference extends GroupFirstMessageReference {
         return form == null ? super.getMessage() : form;
     }
 
-    /** Whether the converted form takes enough memory to be worth releasing. */
+    /** Returns whether the converted message uses enough memory to be worth releasing. */
     public boolean isWorthReleasing() {
         var form = shown;
         return form != null && form.getEncodeSize() > SMALL_BYTES_MAX;
     }
 
-    /** Drops the converted form once it is written: an AMQP link keeps this reference until the client settles the message. */
+    /**
+     * Drops the converted message after it has been written, because an AMQP link keeps this reference until the client
+     * settles the message.
+     */
     public void release() {
         shown = null;
     }

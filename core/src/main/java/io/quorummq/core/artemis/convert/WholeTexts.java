@@ -16,8 +16,9 @@ import org.apache.activemq.artemis.utils.collections.TypedProperties;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Core messages hold texts as Java does, and so half of a surrogate pair too, as where a text was cut in the middle of an emoji.
- * UTF-8 has nothing for it: a replacement character takes its place.
+ * Replaces unpaired surrogates in core messages with the Unicode replacement character. Core messages store strings as
+ * Java does, so they can contain unpaired surrogates, for example when a text was truncated in the middle of an emoji.
+ * UTF-8 cannot encode these.
  */
 final class WholeTexts {
     private static final char REPLACEMENT = '\ufffd';
@@ -25,7 +26,7 @@ final class WholeTexts {
 
     private WholeTexts() {}
 
-    /** The text without half characters; the same where it has none. */
+    /** Returns the text with unpaired surrogates replaced, or the same instance if it has none. */
     static String of(String text) {
         var broken = nextHalf(text, 0);
         if (broken < 0) {
@@ -50,12 +51,17 @@ final class WholeTexts {
         return -1;
     }
 
-    /** The message with whole texts in body and properties; itself where it has no others. */
+    /**
+     * Returns a message without unpaired surrogates in its body and properties, or the same instance if it has none.
+     */
     static ICoreMessage of(ICoreMessage message) throws ConversionException {
         return isWhole(message) ? message : repaired(message);
     }
 
-    /** Asked first, as it takes no copy; false as well for those whose values it would take one to look at. */
+    /**
+     * Checks the message without copying it. Also returns false for message types whose values cannot be inspected
+     * without a copy.
+     */
     private static boolean isWhole(ICoreMessage message) {
         if (message.isLargeMessage()
                 || message.getType() == Message.MAP_TYPE
@@ -86,9 +92,9 @@ final class WholeTexts {
         }
         var body = message.getDataBuffer();
         CoreEncoding.checkBody(message.getType(), body);
-        copy.removeProperty(Message.HDR_LARGE_COMPRESSED); // it is inflated now
+        copy.removeProperty(Message.HDR_LARGE_COMPRESSED); // The body has been decompressed.
         isRepaired |= copyBody(body, copy);
-        // the body of a large one is a file, which need not be read twice
+        // Return the copy of a large message in any case, so that its body file is not read twice.
         return isRepaired || message.isLargeMessage() ? copy : message;
     }
 
@@ -105,7 +111,7 @@ final class WholeTexts {
         return isRepaired;
     }
 
-    /** Returns whether a text in it had to be repaired. */
+    /** Copies the body and returns whether any string in it had to be repaired. */
     private static boolean copyBody(ActiveMQBuffer body, CoreMessage copy) throws ConversionException {
         var target = copy.getBodyBuffer();
         switch (copy.getType()) {

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /**
- * What a message of one protocol is to a consumer of another, as {@code docs/clients.md} has it. What is stored is what was
- * sent; it is converted on its way out.
+ * Converts messages between protocols, as described in {@code docs/clients.md}. Messages are stored as they were sent
+ * and are converted on delivery.
  */
 @NullMarked
 package io.quorummq.core.artemis.convert;

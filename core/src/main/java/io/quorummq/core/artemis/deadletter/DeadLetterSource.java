@@ -3,8 +3,10 @@ package io.quorummq.core.artemis.deadletter;
 
 import org.apache.activemq.artemis.core.server.MessageReference;
 
-/** A queue that takes note of its dead letters. */
+/** A queue that is notified when one of its messages is dead-lettered. */
 public interface DeadLetterSource {
-    /** This thread acknowledges the message next, as a dead letter; {@code detail} says why. */
+    /**
+     * Called just before this thread acknowledges the message as dead-lettered. The {@code detail} gives the reason.
+     */
     void givesUp(MessageReference ref, String detail);
 }

@@ -23,7 +23,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Moves messages to dead-letter queues: copy, acknowledgement and removal of the lease in one transaction. */
+/**
+ * Moves messages to dead-letter queues. The copy, the acknowledgement and the removal of the lease happen in one
+ * transaction.
+ */
 public final class DeadLetters {
     private static final Logger LOG = LoggerFactory.getLogger(DeadLetters.class);
 
@@ -38,18 +41,20 @@ public final class DeadLetters {
     }
 
     /**
-     * Makes the message a new one of the target: own id, fresh retention, never received.
+     * Moves a message to the target queue as a new message, with a new id, a new retention period and a receive count
+     * of zero.
      *
-     * @param reason why it goes, in a few words
-     * @param delivering whether a JMS or AMQP consumer had it
-     * @return false when nothing is bound to the target, or it would drop the message, which then has to stay where it is
+     * @param reason a short description of why the message is dead-lettered
+     * @param delivering whether the message was being delivered to a JMS or AMQP consumer
+     * @return false if nothing is bound to the target or the target would drop the message, in which case the
+     *     message must stay in its queue
      */
     public boolean move(Queue from, MessageReference ref, SimpleString target, String reason, boolean delivering)
             throws Exception {
         return move(from, ref, target, RoutingType.ANYCAST, reason, delivering);
     }
 
-    /** The same to the dead-letter address of {@code broker.xml}, where a topic may be too. */
+    /** Moves a message to the dead-letter address configured in {@code broker.xml}, which can also be a topic. */
     public boolean moveAsConfigured(Queue from, MessageReference ref, SimpleString target, String reason)
             throws Exception {
         return move(from, ref, target, null, reason, true);
@@ -124,7 +129,7 @@ public final class DeadLetters {
         return true;
     }
 
-    /** Whether Artemis' own dead-letter address, if there is one, would keep a message. */
+    /** Returns whether the settings name an Artemis dead-letter address that would retain a message. */
     public boolean canTake(AddressSettings settings) throws Exception {
         var address = settings.getDeadLetterAddress();
         if (address == null || address.isEmpty()) {

@@ -19,7 +19,10 @@ import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.jspecify.annotations.Nullable;
 
-/** What CMQ's attributes of a queue say about one of its messages; they bind only a queue that CMQ has touched, as far as they were set. */
+/**
+ * Evaluates a queue's CMQ attributes for its messages. The attributes apply only to a governed queue, and only those
+ * that were set.
+ */
 public final class QueueRules {
     private final TenantUsage tenant;
     private final RateLimiter rate = new RateLimiter(this::limit, this::throttled, System::nanoTime);
@@ -29,12 +32,12 @@ public final class QueueRules {
         this.tenant = tenant;
     }
 
-    /** Whose queue it is. */
+    /** Returns the tenant that owns the queue. */
     public TenantUsage tenant() {
         return tenant;
     }
 
-    /** Of this queue alone. */
+    /** Returns the rate limiter of this queue. */
     public RateLimiter rate() {
         return rate;
     }
@@ -51,7 +54,7 @@ public final class QueueRules {
                 "queueName", record().orElseThrow().name(), quota.parameter() + "=" + limit(quota));
     }
 
-    /** What CMQ knows of the queue; empty where CMQ may not see it. */
+    /** Returns the queue's CMQ record, or empty if the queue is not visible to CMQ callers. */
     public Optional<QueueRecord> record() {
         return Optional.ofNullable(record);
     }
@@ -60,49 +63,56 @@ public final class QueueRules {
         record = newRecord;
     }
 
-    /** The attributes that bind senders and consumers of every protocol. */
+    /**
+     * Returns the attributes that apply to producers and consumers of all protocols, or empty if the queue is not
+     * governed.
+     */
     Optional<QueueAttributes> governing() {
         return record().filter(QueueRecord::governed).map(QueueRecord::attributes);
     }
 
-    /** Where a message goes that was handed out too often, if anywhere. */
+    /** Returns the dead-letter address for the message if it has reached the maximum receive count. */
     public Optional<SimpleString> deadLetterByCount(MessageReference ref) {
         return policy(DeadLetterPolicy.ByReceiveCount.class)
                 .filter(policy -> ref.getDeliveryCount() >= policy.maxReceiveCount())
                 .map(QueueRules::target);
     }
 
-    /** Whether receive counts decide here, and not what {@code broker.xml} says of delivery attempts. */
+    /**
+     * Returns whether the CMQ receive count decides on dead-lettering, instead of the delivery attempts configured in
+     * {@code broker.xml}.
+     */
     public boolean countsReceives() {
         return policy(DeadLetterPolicy.ByReceiveCount.class).isPresent();
     }
 
-    /** Where a message goes that grew too old, if anywhere. */
+    /** Returns the dead-letter address for messages that exceed the maximum age, if there is one. */
     public Optional<SimpleString> deadLetterByAge() {
         return policy(DeadLetterPolicy.ByAge.class).map(QueueRules::target);
     }
 
-    /** Where the dead letters of this queue go by CMQ's policy, whatever they died of. */
+    /** Returns the target of the queue's CMQ dead-letter policy, regardless of the policy's type. */
     public Optional<SimpleString> deadLetterTarget() {
         return policy(DeadLetterPolicy.class).map(QueueRules::target);
     }
 
-    /** Whether a message can grow too old here. */
+    /** Returns whether the queue has a maximum message age. */
     public boolean limitsAge() {
         return governing().flatMap(QueueAttributes::maxAge).isPresent();
     }
 
-    /** Whether retention or dead-lettering by age says that this message has no place here any more. */
+    /** Returns whether the message has exceeded the retention period or the age limit of the dead-letter policy. */
     public boolean isTooOld(MessageReference ref, long now) {
         if (!limitsAge()) {
-            return false; // without a look at the message, which may have to be decoded for it
+            return false; // Avoid accessing the message, which might have to be decoded.
         }
         return expiresAt(ref.getMessage()) <= now;
     }
 
     /**
-     * When the message has no place here any more; {@link Long#MAX_VALUE} for never. The age of a delayed message begins when
-     * it is due: else one that is delayed for longer than it is kept could never be received.
+     * Returns when the message exceeds the queue's maximum age, or {@link Long#MAX_VALUE} for never. A delayed message
+     * starts to age when it is due; otherwise a message whose delay is longer than the retention period could never be
+     * received.
      */
     public long expiresAt(Message message) {
         return governing()
@@ -111,14 +121,14 @@ public final class QueueRules {
                 .orElse(Long.MAX_VALUE);
     }
 
-    /** The same where messages may grow as old as this. */
+    /** Returns when the message exceeds the given maximum age. */
     public static long expiresAt(Message message, Duration maxAge) {
         return MessageMapper.enqueuedMillis(message) <= 0
                 ? Long.MAX_VALUE
                 : MessageMapper.producedMillis(message) + maxAge.toMillis();
     }
 
-    /** Whether what becomes of messages here is recorded. */
+    /** Returns whether message tracing is enabled for the queue. */
     public boolean isTraced() {
         var known = record;
         return known != null && known.attributes().trace();

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** Messages that have no place in their queue any more: when that is so, and how they get to another. */
+/** Decides when messages must be removed from their queue, and moves them to dead-letter queues. */
 @NullMarked
 package io.quorummq.core.artemis.deadletter;
 

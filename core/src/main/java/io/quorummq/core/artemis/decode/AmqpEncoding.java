@@ -8,19 +8,23 @@ import org.apache.qpid.proton.codec.EncodingCodes;
 import org.apache.qpid.proton.codec.ReadableBuffer;
 
 /**
- * Walks over AMQP values without decoding them, and throws {@link UnsafeEncodingException} if they are nested too deeply or are too
- * many. Like Proton, it follows the element counts and ignores the sizes of lists, maps and arrays. An encoding that is merely
- * truncated or malformed passes: Proton fails at the same position, after a limited amount of work.
+ * Scans AMQP values without decoding them, and throws {@link UnsafeEncodingException} if they are nested too deeply or
+ * are too numerous. Like Proton, it follows the element counts and ignores the sizes of lists, maps and arrays. An
+ * encoding that is merely truncated or malformed passes, because Proton fails at the same position after a limited
+ * amount of work.
  */
 public final class AmqpEncoding {
-    /** Of everything but a body: these values stay decoded in memory and are encoded again. */
+    /**
+     * The nesting limit for everything except the body. These values stay in memory in decoded form and are encoded
+     * again.
+     */
     private static final int METADATA_DEPTH_MAX = 32;
 
     private static final int METADATA_VALUES_MAX = 20_000;
     private static final int BODY_DEPTH_MAX = 1_000;
     private static final int BODY_VALUES_MAX = 500_000;
 
-    /** Symbols are cached: see {@link SymbolCache}. */
+    /** The maximum size of a symbol. Symbols are cached; see {@link SymbolCache}. */
     private static final int SYMBOL_BYTES_MAX = 1024;
 
     private static final long DATA = 0x75;
@@ -52,7 +56,7 @@ public final class AmqpEncoding {
         try {
             metadata(frame, "the frame").value(0);
         } catch (BufferUnderflowException | IndexOutOfBoundsException truncated) {
-            // Proton reports it
+            // Proton will report the truncation.
         } finally {
             frame.position(start);
         }
@@ -61,7 +65,7 @@ public final class AmqpEncoding {
     /**
      * Checks the sections before the body, which are decoded for every message.
      *
-     * @param message is left at the start of the body
+     * @param message the encoded message, which is left positioned at the start of the body
      * @return false if the buffer ends before a body starts
      */
     public static boolean checkHead(ReadableBuffer message) {
@@ -75,7 +79,7 @@ public final class AmqpEncoding {
                 head.value(0);
             }
         } catch (BufferUnderflowException | IndexOutOfBoundsException truncated) {
-            // more may follow; otherwise Proton reports it
+            // More data may follow. If not, Proton will report the truncation.
         }
         return false;
     }
@@ -92,13 +96,16 @@ public final class AmqpEncoding {
                 section.value(0);
             }
         } catch (BufferUnderflowException | IndexOutOfBoundsException truncated) {
-            // Proton reports it
+            // Proton will report the truncation.
         } finally {
             message.position(start);
         }
     }
 
-    /** Moves to the body of a stored message, whose head may be from a release with other limits. Without a body it does not move. */
+    /**
+     * Advances to the body of a stored message, whose header sections may have been written by a release with different
+     * limits. If there is no body, the position is unchanged.
+     */
     public static void skipHead(ReadableBuffer message) {
         var head = new AmqpEncoding(message, "the annotations or properties", BODY_DEPTH_MAX, BODY_VALUES_MAX);
         var start = message.position();
@@ -144,7 +151,10 @@ public final class AmqpEncoding {
         elements(1, depth);
     }
 
-    /** Values that share one constructor, as those of an array do. Each descriptor is a level and a value of its own. */
+    /**
+     * Scans values that share one constructor, such as the elements of an array. Each descriptor counts as a nesting
+     * level and as a value.
+     */
     private void elements(long count, int depth) {
         var level = depth;
         var code = in.get();
@@ -163,7 +173,7 @@ public final class AmqpEncoding {
         }
     }
 
-    /** The upper four bits of a format code determine the layout (AMQP 1.0, 1.2). */
+    /** Scans the content of one value. The upper four bits of the format code determine its layout (AMQP 1.0, 1.2). */
     private void content(byte code, int depth) {
         var category = Byte.toUnsignedInt(code) >> 4;
         switch (category) {
@@ -186,7 +196,8 @@ public final class AmqpEncoding {
 
     private void compound(byte code, long count, int depth) {
         if ((code == EncodingCodes.MAP8 || code == EncodingCodes.MAP32) && count % 2 != 0) {
-            // Proton would leave the last element unread, and decode what follows differently than it is checked here
+            // Proton would leave the last element unread, and would then decode the rest differently from how it is
+            // checked here.
             throw new UnsafeEncodingException(
                     "a map in " + part + " has " + count + " elements; allowed: an even number");
         }
@@ -195,7 +206,9 @@ public final class AmqpEncoding {
         }
     }
 
-    /** Elements count as soon as they are announced, because that is when Proton allocates memory for them. */
+    /**
+     * Reads an element count and charges it immediately, because that is when Proton allocates memory for the elements.
+     */
     private long count(int category) {
         number(category);
         var count = number(category);
@@ -221,7 +234,10 @@ public final class AmqpEncoding {
         }
     }
 
-    /** The descriptor of the section or frame itself is not counted. */
+    /**
+     * Returns the next nesting level, or throws if it exceeds the limit. The descriptor of the section or frame itself
+     * is not counted.
+     */
     private int deeper(int depth) {
         if (depth > depthMax) {
             throw UnsafeEncodingException.tooDeep(part, depthMax);

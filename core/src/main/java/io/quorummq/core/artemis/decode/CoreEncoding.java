@@ -10,8 +10,9 @@ import org.apache.activemq.artemis.core.message.impl.CoreMessage;
 import org.apache.activemq.artemis.utils.DataConstants;
 
 /**
- * Checks the values of core messages, and throws {@link UnsafeEncodingException} if they are too many or claim more bytes than there
- * are: Artemis allocates a byte array before it reads it. Core values cannot be nested.
+ * Checks the values of core messages, and throws {@link UnsafeEncodingException} if they are too numerous or declare
+ * more bytes than are present. Artemis allocates a byte array before it reads the contents. Core values cannot be
+ * nested.
  */
 public final class CoreEncoding {
     private static final int VALUES_MAX = 500_000;
@@ -68,7 +69,7 @@ public final class CoreEncoding {
             }
             var type = in.readByte();
             if (type == DataConstants.STRING) {
-                in.readNullableString(); // has several encodings, whose lengths Artemis checks
+                in.readNullableString(); // A string has several encodings, and Artemis checks their lengths.
             } else {
                 value(type, in.byteBuf(), BODY);
             }

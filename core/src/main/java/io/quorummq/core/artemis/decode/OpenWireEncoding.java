@@ -8,8 +8,8 @@ import java.io.InputStream;
 import java.util.zip.InflaterInputStream;
 
 /**
- * Walks over the properties or the body of an OpenWire message, and throws {@link UnsafeEncodingException} if values are nested too
- * deeply, are too many, or claim more bytes than there are, or if the body decompresses to too many bytes.
+ * Scans the properties or body of an OpenWire message, and throws {@link UnsafeEncodingException} if values are nested
+ * too deeply, are too numerous or declare more bytes than are present, or if the body decompresses to too many bytes.
  */
 final class OpenWireEncoding {
     private static final int DEPTH_MAX = 100;
@@ -21,7 +21,9 @@ final class OpenWireEncoding {
     private static final int STREAM_MESSAGE = 27;
     private static final int TEXT_MESSAGE = 28;
 
-    /** The bytes of null, boolean, byte, char, short, int, long, double and float, whose type codes are 0 to 8. */
+    /**
+     * The sizes in bytes of null, boolean, byte, char, short, int, long, double and float, whose type codes are 0 to 8.
+     */
     private static final int[] WIDTHS = {0, 1, 1, 2, 2, 4, 8, 8, 4};
 
     private static final int STRING = 9;
@@ -53,7 +55,10 @@ final class OpenWireEncoding {
         }
     }
 
-    /** A compressed bytes message starts with its uncompressed length, for which Artemis allocates memory. */
+    /**
+     * Checks a compressed body. A compressed bytes message starts with its uncompressed length, for which Artemis
+     * allocates memory.
+     */
     static void checkCompressedBody(int type, byte[] bytes, int offset, int length, int bytesMax) throws IOException {
         InputStream compressed = new ByteArrayInputStream(bytes, offset, length);
         if (type == BYTES_MESSAGE) {
@@ -86,7 +91,7 @@ final class OpenWireEncoding {
         }
     }
 
-    /** Artemis ignores the type codes of maps and lists in a stream, and reads on. */
+    /** Scans a stream body. Artemis ignores the type codes of maps and lists in a stream and continues reading. */
     private void stream() throws IOException {
         for (var type = in.read(); type >= 0; type = in.read()) {
             if (type != MAP && type != LIST) {
@@ -117,7 +122,7 @@ final class OpenWireEncoding {
         }
     }
 
-    /** A negative length stands for null. */
+    /** Skips a length-prefixed byte array. A negative length means null. */
     private void bytes() throws IOException {
         var length = in.readInt();
         if (length > in.available()) {

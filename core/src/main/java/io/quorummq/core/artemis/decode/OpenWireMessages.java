@@ -5,7 +5,9 @@ import java.io.IOException;
 import java.lang.reflect.Method;
 import java.util.Optional;
 
-/** Checks the messages among OpenWire commands. It uses reflection because this module does not depend on OpenWire. */
+/**
+ * Validates the messages among OpenWire commands. It uses reflection because this module does not depend on OpenWire.
+ */
 final class OpenWireMessages {
     private final Class<?> messageClass;
     private final Method type;
@@ -29,7 +31,7 @@ final class OpenWireMessages {
         length = content.getReturnType().getMethod("getLength");
     }
 
-    /** Empty if OpenWire is not installed. */
+    /** Returns a validator, or empty if OpenWire is not installed. */
     static Optional<OpenWireMessages> ifInstalled(int inflatedBytesMax) {
         try {
             return Optional.of(new OpenWireMessages(inflatedBytesMax));

@@ -11,13 +11,13 @@ import org.apache.qpid.proton.codec.ReadableBuffer;
 import org.apache.qpid.proton.codec.SymbolType;
 
 /**
- * Replaces the cache of AMQP symbols of one Proton decoder, and starts over when it is full. Proton's own keeps every content type
- * and annotation name that a client ever sent.
+ * A bounded replacement for the AMQP symbol cache of one Proton decoder, which is cleared when it is full. Proton's own
+ * cache keeps every content type and annotation name that a client has ever sent.
  */
 public final class SymbolCache extends HashMap<ReadableBuffer, Symbol> {
     private static final long serialVersionUID = 1L;
     private static final int BYTES_MAX = 32 << 10;
-    /** A map entry and a symbol without its text, which is held three times. */
+    /** The size of a map entry and a symbol, excluding the symbol's text, which is stored three times. */
     private static final int ENTRY_BYTES = 250;
 
     private static final ThreadLocal<Boolean> INSTALLED = ThreadLocal.withInitial(() -> {
@@ -35,14 +35,14 @@ public final class SymbolCache extends HashMap<ReadableBuffer, Symbol> {
                 SymbolType.class, "_symbolCache", encoder.getTypeFromClass(Symbol.class), new SymbolCache());
     }
 
-    /** Limits the cache of the decoder that Artemis uses on this thread, and the table of all symbols. */
+    /** Limits the cache of the decoder that Artemis uses on this thread, as well as the global symbol table. */
     public static void limit() {
         if (INSTALLED.get()) {
             SymbolTable.limit();
         }
     }
 
-    /** Never misses, so that Proton does not create symbols itself. */
+    /** Returns the symbol, creating it if necessary. Never returns null, so Proton does not create symbols itself. */
     @Override
     public Symbol get(Object key) {
         var known = super.get(key);

@@ -9,16 +9,19 @@ import java.util.WeakHashMap;
 import org.apache.qpid.proton.amqp.Symbol;
 
 /**
- * Limits Proton's table of all symbols, which belongs to the process. Symbols are compared by identity, so an evicted symbol is
- * remembered weakly, and returns to the table if it is decoded again while a constant or a message still refers to it.
+ * Limits the size of Proton's process-wide symbol table. Symbols are compared by identity, so an evicted symbol is kept
+ * as a weak reference and is restored if it is decoded again while a constant or a message still refers to it.
  */
 final class SymbolTable {
-    /** The symbols that were in use first are never evicted. A node that sees no unique symbols has a few hundred. */
+    /**
+     * The number of earliest symbols that are never evicted. A node whose clients do not send unique symbols has a few
+     * hundred.
+     */
     private static final int PERMANENT_SYMBOLS = 1_000;
 
     private static final int SYMBOLS_MAX = 5_000;
 
-    @SuppressWarnings("unchecked") // as Proton declares it
+    @SuppressWarnings("unchecked") // The cast matches the field's declaration in Proton.
     private static final Map<String, Symbol> TABLE =
             (Map<String, Symbol>) PrivateField.ofStatic(Symbol.class, "_symbols");
 
@@ -39,7 +42,7 @@ final class SymbolTable {
         } else if (TABLE.size() > SYMBOLS_MAX) {
             TABLE.forEach((name, symbol) -> {
                 if (!permanent.contains(name)) {
-                    // of two symbols with one name, the older one may be a constant
+                    // If two symbols have the same name, keep the older one, which may be a constant.
                     EVICTED.compute(
                             name, (same, old) -> old == null || old.get() == null ? new WeakReference<>(symbol) : old);
                     TABLE.remove(name);
@@ -48,7 +51,7 @@ final class SymbolTable {
         }
     }
 
-    /** Returns the symbol of this name, which is the evicted one if that is still in use. */
+    /** Returns the symbol with the given name, reusing an evicted instance that is still referenced. */
     static synchronized Symbol symbolOf(String name) {
         var evicted = EVICTED.get(name);
         var symbol = evicted == null ? null : evicted.get();

@@ -12,11 +12,11 @@ import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerConnectionPl
 import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 
 /**
- * Closes a core connection that sends a packet for which Artemis would allocate an array of a length that the packet only claims.
- * Packets are decoded before the login and before any interceptor, so the check is made on the frame.
+ * Closes a core connection that sends a packet for which Artemis would allocate an array of an unverified length.
+ * Packets are decoded before authentication and before any interceptor runs, so the raw frame is checked.
  */
 public final class UnsafeCorePackets implements ActiveMQServerConnectionPlugin {
-    /** The type of the packet and the id of its channel. */
+    /** The size of the packet type and the channel id. */
     private static final int HEADER_BYTES = Byte.BYTES + Long.BYTES;
 
     @Override

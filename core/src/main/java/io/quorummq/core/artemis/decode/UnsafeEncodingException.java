@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.decode;
 
-/** An encoding is not decoded, because decoding it could exhaust the stack or the heap. */
+/** Thrown instead of decoding data that could exhaust the stack or the heap. */
 public final class UnsafeEncodingException extends IllegalArgumentException {
     private static final long serialVersionUID = 1L;
 
@@ -23,7 +23,7 @@ public final class UnsafeEncodingException extends IllegalArgumentException {
                 + Integer.toUnsignedString(claimed) + " bytes; allowed: up to " + allowed);
     }
 
-    /** The cause is the client's input, so a stack trace would only fill the log. */
+    /** Omits the stack trace. The cause is the client's input, so a stack trace would only fill the log. */
     @Override
     public synchronized Throwable fillInStackTrace() {
         return this;

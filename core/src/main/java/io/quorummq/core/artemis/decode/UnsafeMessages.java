@@ -32,7 +32,11 @@ public final class UnsafeMessages implements Interceptor, ActiveMQServerMessageP
 
     private final Optional<OpenWireMessages> openWire;
 
-    /** @param inflatedBytesMax the largest size to which the body of an OpenWire message may decompress */
+    /**
+     * Creates the interceptor.
+     *
+     * @param inflatedBytesMax the maximum decompressed size of an OpenWire message body
+     */
     public UnsafeMessages(long inflatedBytesMax) {
         openWire = OpenWireMessages.ifInstalled((int) Math.min(inflatedBytesMax, Integer.MAX_VALUE / 2));
     }
@@ -56,7 +60,7 @@ public final class UnsafeMessages implements Interceptor, ActiveMQServerMessageP
         message.putStringProperty(REJECTED, reason);
     }
 
-    /** To be called with every OpenWire command, before Artemis performs it. */
+    /** Checks an OpenWire command. Must be called for every command before Artemis processes it. */
     public void interceptOpenWire(Object command) throws ReflectiveOperationException {
         if (openWire.isPresent()) {
             openWire.get().check(command);
@@ -76,7 +80,7 @@ public final class UnsafeMessages implements Interceptor, ActiveMQServerMessageP
         }
     }
 
-    /** The error for the sender of an unsafe message. */
+    /** Returns the error for the producer of an unsafe message. */
     public static ActiveMQException rejection(String reason) {
         return new ActiveMQException("The message is rejected: " + reason, ActiveMQExceptionType.ILLEGAL_STATE);
     }

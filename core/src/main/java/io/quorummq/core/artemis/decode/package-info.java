@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** Checks encodings from clients before Artemis and its libraries decode them, which they do recursively and by the sizes that an encoding claims. */
+/**
+ * Validates encoded data from clients before Artemis and its libraries decode it. They decode recursively and trust the
+ * sizes that the data declares.
+ */
 @NullMarked
 package io.quorummq.core.artemis.decode;
 

@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Which buckets have to be counted: all of them after a start, later those of which something else is known than Artemis counts. For
- * one thread, but for {@link #areComplete}.
+ * Tracks which buckets need their messages counted: all of them after a start, and later those for which the index
+ * disagrees with Artemis' counter. Not thread-safe, except for {@link #areComplete}.
  */
 final class BucketCounts {
     private static final Logger LOG = LoggerFactory.getLogger(BucketCounts.class);
@@ -45,10 +45,10 @@ final class BucketCounts {
     }
 
     /**
-     * Begins, with buckets that a broker before this one may have filled.
+     * Queues the buckets that a previous leader may have filled for counting.
      *
-     * @param arePrepared whether transactions are still open that were prepared under that broker: nobody says which messages
-     *     they bring
+     * @param arePrepared whether transactions prepared under the previous leader are still open; there is no
+     *     notification of the messages that they commit
      */
     void start(List<BucketQueue> filled, BooleanSupplier arePrepared) {
         this.arePrepared = arePrepared;
@@ -62,7 +62,7 @@ final class BucketCounts {
         }
     }
 
-    /** Whether all that lies in buckets is known. */
+    /** Returns whether all buckets have been counted. */
     boolean areComplete() {
         return complete;
     }
@@ -80,7 +80,7 @@ final class BucketCounts {
         return !uncounted.isEmpty();
     }
 
-    /** The next bucket to count; without one all are. */
+    /** Returns the next bucket to count, or empty if all have been counted. */
     Optional<BucketQueue> next() {
         var next = Optional.ofNullable(uncounted.poll());
         complete = next.isEmpty();
@@ -92,16 +92,16 @@ final class BucketCounts {
         complete = false;
     }
 
-    /** Has these buckets counted anew, once they are quiet. */
+    /** Schedules a recount of these buckets for when they are idle. */
     void countAgain(Collection<Bucket> inDoubt) {
         toCount.addAll(inDoubt);
     }
 
     /**
-     * Compares what is known of quiet buckets with what Artemis counts. They differ where a transaction ended that was prepared
-     * before this broker began to serve; the bucket is counted anew.
+     * Compares the index with Artemis' counter for each idle bucket, and recounts the bucket if they differ. They
+     * differ after the completion of a transaction that was prepared before this engine started.
      *
-     * @param isBusy whether messages of the bucket are being moved
+     * @param isBusy whether a bucket's messages are being moved
      */
     void patrol(Predicate<Bucket> isBusy) {
         var now = System.nanoTime();
@@ -117,7 +117,7 @@ final class BucketCounts {
 
     private void compare(BucketQueue queue, boolean isBusy) {
         var bucket = queue.bucket();
-        // not the messages of the queue: of a queue that was empty when it was loaded Artemis answers none
+        // Use the page counter, because Artemis reports no messages for a queue that was empty when it was loaded.
         var there = queue.getPageSubscription().getCounter().getValue();
         var isQuiet = !isBusy && !queue.getPageSubscription().isCounterPending();
         if (isQuiet && toCount.remove(bucket)) {

@@ -15,8 +15,8 @@ import org.apache.activemq.artemis.core.server.impl.QueueImpl;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A queue whose messages stay on their pages until the delay scheduler reads them: nothing is read ahead for consumers, and
- * there are none.
+ * The queue that backs a delay bucket. Its messages stay on their pages until the delay scheduler reads them. It has no
+ * consumers, and nothing is prefetched.
  */
 public final class BucketQueue extends QueueImpl {
     private final Bucket bucket;
@@ -42,8 +42,8 @@ public final class BucketQueue extends QueueImpl {
                 factory);
         this.bucket = bucket;
         this.store = (EnginePagingStore) pages.getPagingStore();
-        // Artemis deletes the pages of a queue that it takes for empty, and does so while all on them is of prepared
-        // transactions
+        // Artemis deletes the pages of a queue that it considers empty, which includes a queue whose paged messages all
+        // belong to prepared transactions.
         pages.notEmpty();
     }
 
@@ -51,27 +51,30 @@ public final class BucketQueue extends QueueImpl {
         return bucket;
     }
 
-    /** Whether the message is stored for good. */
+    /** Returns whether the message has been committed. */
     boolean isCommitted(PagedReference ref) {
         return store.isCommitted(ref);
     }
 
-    /** Whether the message was consumed long ago, whatever its reader says. */
+    /** Returns whether the message was already consumed, even if a page iterator still returns it. */
     boolean isDeleted(PagedReference ref) {
         return store.isDeleted(ref);
     }
 
-    /** Always, so that Artemis never reads a page into memory. */
+    /** Always returns true, so that Artemis never reads a page into memory. */
     @Override
     public synchronized boolean isPaused() {
         return true;
     }
 
-    /** Nobody waits for what was just stored. */
+    /** Does nothing, because no consumer waits for newly stored messages. */
     @Override
     public void deliverAsync() {}
 
-    /** A look at the first message would keep its page in memory; what has expired is seen when it is due. */
+    /**
+     * Skips the expiry scan, because inspecting the first message would keep its page in memory. Expiry is checked when
+     * a message is due.
+     */
     @Override
     public void expireReferences(@Nullable Runnable done) {
         if (done != null) {

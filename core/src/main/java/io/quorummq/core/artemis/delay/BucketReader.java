@@ -19,8 +19,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads one bucket from its first page to its end, and what is added to it later. Keeps one page in memory. For one thread,
- * which waits while another reads: Artemis deletes pages on the threads that read them, and on no other.
+ * Reads a bucket from its first page to its end, including messages that are added later, and keeps one page in memory.
+ *
+ * <p>Not thread-safe. The calling thread waits while the paging store's executor does the reading, because Artemis
+ * deletes pages only on the threads that read them.
  */
 final class BucketReader implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BucketReader.class);
@@ -32,14 +34,14 @@ final class BucketReader implements AutoCloseable {
     private final BucketQueue queue;
     private final DeliveryPlanner planner;
     private final PageIterator pages;
-    /** What is being read while the last portion is dealt with. */
+    /** The batch that is being read ahead while the previous one is processed. */
     private @Nullable CompletableFuture<Portion> ahead;
 
-    /** What was acknowledged since that began, by position. */
+    /** The positions of the messages that were acknowledged since the read-ahead began. */
     private final Set<Long> goneMeanwhile = new HashSet<>();
 
     private boolean atEnd;
-    /** Of the reading thread. */
+    /** The next message, if it is not committed yet. Accessed only by the reading thread. */
     private @Nullable PagedReference uncommitted;
 
     private record Portion(List<Waiting> messages, boolean isLast) {}
@@ -50,14 +52,17 @@ final class BucketReader implements AutoCloseable {
         this.pages = queue.getPageSubscription().iterator();
     }
 
-    /** The next messages that are there for good, a thousand at most; maybe none. See {@link #isAtEnd}. */
+    /**
+     * Returns the next batch of committed messages, which has about a thousand at most and may be empty. See
+     * {@link #isAtEnd}.
+     */
     List<Waiting> next() {
         try {
             var portion = (ahead == null ? readOn() : ahead).get(ANSWER_SECONDS_MAX, TimeUnit.SECONDS);
             var messages = portion.messages().stream()
                     .filter(waiting -> !goneMeanwhile.contains(waiting.position()))
                     .toList();
-            // what is read from now on contains none of them any more
+            // Later reads will no longer return these messages.
             goneMeanwhile.clear();
             atEnd = portion.isLast();
             ahead = atEnd ? null : readOn();
@@ -70,7 +75,7 @@ final class BucketReader implements AutoCloseable {
         }
     }
 
-    /** The message at this position was acknowledged, for good; it may have been read ahead before that. */
+    /** Records that the message at this position was durably acknowledged. It may already have been read ahead. */
     void gone(long position) {
         if (ahead != null) {
             goneMeanwhile.add(position);
@@ -111,7 +116,7 @@ final class BucketReader implements AutoCloseable {
         return new Portion(portion, isLast);
     }
 
-    /** One message that cannot be read never stops the others. */
+    /** Reads a message's ticket. An unreadable message is logged and skipped, so that it never blocks the others. */
     private Optional<Waiting> waiting(PagedReference ref) {
         try {
             var ticket = Ticket.of(ref.getMessage()).orElseThrow();
@@ -135,12 +140,12 @@ final class BucketReader implements AutoCloseable {
             }
             ref = pages.next();
         }
-        // what follows one that is not committed is not either
+        // The messages after an uncommitted one are not committed either.
         uncommitted = ref == null || queue.isCommitted(ref) ? null : ref;
         return uncommitted == null ? ref : null;
     }
 
-    /** Whether the last answer of {@link #next} reached the end, as far as messages were there for good. */
+    /** Returns whether the last call to {@link #next} reached the end of the committed messages. */
     boolean isAtEnd() {
         return atEnd;
     }

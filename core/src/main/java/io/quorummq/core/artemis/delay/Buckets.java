@@ -18,11 +18,11 @@ import org.apache.activemq.artemis.core.settings.impl.AddressSettings;
 import org.apache.activemq.artemis.core.settings.impl.DiskFullMessagePolicy;
 
 /**
- * The bucket queues of one engine. Each is made when it is needed for the first time and never deleted, because a
- * transaction names the queue of a message when it sends it, and may end much later.
+ * Manages the bucket queues of one engine. Each is created on first use and never deleted, because a transaction refers
+ * to a message's queue when it sends the message and may complete much later.
  */
 public final class Buckets {
-    /** Read as a whole, some at once. */
+    /** The page size of a bucket. Pages are read whole, and several can be in memory at once. */
     private static final int PAGE_BYTES = 2 << 20;
 
     private final ActiveMQServer server;
@@ -33,12 +33,12 @@ public final class Buckets {
         server.getConfiguration().addAddressSetting(InternalQueues.DELAY.match(), settings());
     }
 
-    /** The bucket whose queue is named like this. */
+    /** Returns the bucket whose queue has the given name. */
     public static Optional<Bucket> bucketOf(SimpleString name) {
         return InternalQueues.DELAY.id(name).flatMap(Wheel::bucket);
     }
 
-    /** What holds for the addresses of all buckets: every message is on a page. */
+    /** Returns the address settings for all buckets, which page every message. */
     private static AddressSettings settings() {
         return new AddressSettings()
                 .setAddressFullMessagePolicy(AddressFullMessagePolicy.PAGE)
@@ -52,7 +52,7 @@ public final class Buckets {
                 .setMaxDeliveryAttempts(-1);
     }
 
-    /** The queue of this bucket; makes it if there is none yet, and waits until it is durable. */
+    /** Returns the queue of a bucket. If it does not exist, creates it and waits until it is durable. */
     BucketQueue get(Bucket bucket) throws Exception {
         var known = queues.get(bucket);
         if (known != null) {
@@ -77,7 +77,7 @@ public final class Buckets {
         throw new IllegalStateException("queue " + name + " is expected to be a delay bucket, but is not");
     }
 
-    /** Every bucket of an engine that has been loaded. */
+    /** Opens and returns all bucket queues after the engine has loaded. */
     List<BucketQueue> open() throws Exception {
         var names = server.getPostOffice()
                 .getAllBindings()
@@ -92,7 +92,7 @@ public final class Buckets {
         return all();
     }
 
-    /** Every bucket that has a queue. */
+    /** Returns all bucket queues. */
     List<BucketQueue> all() {
         return List.copyOf(queues.values());
     }

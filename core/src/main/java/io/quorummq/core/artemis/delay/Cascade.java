@@ -13,8 +13,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Moves the messages of a coarse bucket to fine ones, ahead of their time, page by page, so that its pages can be deleted one
- * after the other. What is due already, because no broker was there to move it, goes to its queue.
+ * Moves the messages of a coarse bucket to fine buckets before they are due. It works page by page, so that the pages
+ * can be deleted one at a time. Messages that are already due, because no broker was running to move them, go directly
+ * to their queues.
  */
 final class Cascade implements Job {
     private static final int BATCH_MESSAGES = 256;
@@ -72,7 +73,7 @@ final class Cascade implements Job {
         return false;
     }
 
-    /** Those that are late are held over many steps, to bring them into order. */
+    /** Drops the given messages. Overdue messages are held across many steps so that they can be sorted. */
     @Override
     public void withdraw(Collection<Waiting> messages) {
         var positions = messages.stream()
@@ -85,12 +86,12 @@ final class Cascade implements Job {
         }
     }
 
-    /** When the first message was due of those that could not be moved. */
+    /** Returns the earliest due time of the messages that could not be moved. */
     OptionalLong firstStuck() {
         return stuck == Long.MAX_VALUE ? OptionalLong.empty() : OptionalLong.of(stuck);
     }
 
-    /** Whether what is read is counted. */
+    /** Returns whether this job also counts the messages that it reads. */
     boolean isCounting() {
         return census != null;
     }

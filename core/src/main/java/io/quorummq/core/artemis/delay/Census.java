@@ -4,7 +4,10 @@ package io.quorummq.core.artemis.delay;
 import io.quorummq.core.delay.DelayIndex;
 import org.apache.activemq.artemis.core.paging.cursor.PagedReference;
 
-/** Counts what lies in a bucket that nothing is known of; what came to it after the count began is counted by its sender. */
+/**
+ * Counts the messages of a bucket whose contents are not in the index yet. Messages that arrive after the count has
+ * begun are counted when they are sent.
+ */
 final class Census {
     private final BucketQueue queue;
     private final DelayIndex index;

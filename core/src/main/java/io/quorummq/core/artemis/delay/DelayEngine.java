@@ -19,7 +19,10 @@ import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerBasePlugin;
 
-/** Keeps messages of all protocols until they are due: those due soon in memory, the others on pages. */
+/**
+ * Holds delayed messages of all protocols until they are due. Messages that are due soon are kept in memory, and the
+ * others on pages.
+ */
 public final class DelayEngine implements EnginePart {
     private final ActiveMQServer server;
     private final Destinations destinations;
@@ -33,10 +36,10 @@ public final class DelayEngine implements EnginePart {
     private final InstantSource clock;
 
     /**
-     * Makes what belongs to one engine, which has not started.
+     * Creates the delay components of an engine that has not started yet.
      *
-     * @param memoryBytes what delayed messages may take, in all queues together: half of it those in their queues, the rest those that
-     *     were read from buckets
+     * @param memoryBytes the memory for delayed messages across all queues; half is for messages held in their
+     *     queues, and the rest for messages read from buckets
      */
     public DelayEngine(ActiveMQServer server, Destinations destinations, long memoryBytes, InstantSource clock) {
         this.server = server;
@@ -55,7 +58,7 @@ public final class DelayEngine implements EnginePart {
         return List.of(routing);
     }
 
-    /** Begins to move messages. */
+    /** Starts the scheduler that moves messages. */
     @Override
     public void start() {
         try {
@@ -68,47 +71,48 @@ public final class DelayEngine implements EnginePart {
         }
     }
 
-    /** Counts what is delivered, and how late. */
+    /** Returns the meter that counts delivered messages and how late they were. */
     public DelayMeter meter() {
         return meter;
     }
 
-    /** How many messages wait in buckets for this queue. */
+    /** Returns the number of messages in buckets for the given queue. */
     public long count(long queueId) {
         return index.count(queueId);
     }
 
-    /** When the first one of them is due, in milliseconds since the epoch; about. */
+    /** Returns the approximate due time of the queue's first message in a bucket, in milliseconds since the epoch. */
     public OptionalLong firstDue(long queueId) {
         return index.firstDueOf(queueId);
     }
 
-    /** How many messages wait in buckets for all queues together; one that is for several counts once. */
+    /** Returns the number of messages in buckets across all queues. A message for several queues counts once. */
     public long count() {
         return index.total();
     }
 
-    /** When the first message of all in buckets is due, in milliseconds since the epoch; about. */
+    /** Returns the approximate due time of the first message in any bucket, in milliseconds since the epoch. */
     public OptionalLong firstDue() {
         return LongStream.concat(index.firstDue().stream(), scheduler.firstDue().stream())
-                .filter(due -> due > 0) // else nothing wants it any more, and it is about to be deleted
+                // A time of zero means that no queue needs the message any more and it is about to be deleted.
+                .filter(due -> due > 0)
                 .min();
     }
 
     /**
-     * How many messages in buckets are due between these times, in milliseconds since the epoch; to a bucket's span, and
-     * without those of buckets that are being read.
+     * Returns the number of messages in buckets that are due between the given times, in milliseconds since the epoch.
+     * The resolution is one bucket, and buckets that are being read are excluded.
      */
     public long countBetween(long from, long until) {
         return index.countBetween(from, until);
     }
 
-    /** Whether what an earlier broker left in the buckets is counted. */
+    /** Returns whether the messages that a previous leader left in the buckets have been counted. */
     public boolean hasCounted() {
         return scheduler.hasCounted();
     }
 
-    /** Forgets the messages of a queue that was cleared or deleted, and deletes them in the background. */
+    /** Removes the messages of a purged or deleted queue from the index, and deletes them in the background. */
     public void forget(long queueId) {
         var held = index.clear(queueId);
         var sweep = new Search(
@@ -118,7 +122,7 @@ public final class DelayEngine implements EnginePart {
                 this::settle,
                 Long.MAX_VALUE);
         Unattended.whenDone(sweep.found(), (swept, failure) -> {
-            // what was sent to it while it was cleared was forgotten with the rest
+            // Recount, because messages sent during the purge were removed from the index along with the rest.
             if (failure == null && destinations.find(queueId).isPresent()) {
                 scheduler.countAgain(held);
             }
@@ -126,14 +130,17 @@ public final class DelayEngine implements EnginePart {
         scheduler.ask(sweep);
     }
 
-    /** Returns when what is on its way out of a bucket has reached its queue. */
+    /** Waits until the messages that are currently being moved out of buckets have reached their queues. */
     public void awaitMoves() {
         var turn = new Search(List.of(), planner, waiting -> false, found -> {}, 1);
-        scheduler.ask(turn); // between two moves
+        scheduler.ask(turn); // The empty search runs between two moves.
         turn.found().join();
     }
 
-    /** Moves messages for a while; answers whether more may be due by this time, in milliseconds since the epoch. */
+    /**
+     * Runs one scheduler round. The future tells whether more messages may be due by the given time, in milliseconds
+     * since the epoch.
+     */
     public CompletableFuture<Boolean> moveUntil(long time) {
         return scheduler.roundUntil(time);
     }
@@ -150,11 +157,11 @@ public final class DelayEngine implements EnginePart {
     }
 
     /**
-     * Deletes messages that wait for this queue in buckets.
+     * Deletes messages in buckets that are destined for the given queue.
      *
-     * @param wanted says of a message, and of the number under which it was stored first, whether it is deleted
-     * @param most how many are deleted at most
-     * @return how many were
+     * @param wanted selects the messages to delete, given a message and its original id
+     * @param most the maximum number of messages to delete
+     * @return the number of deleted messages
      */
     public CompletableFuture<Long> delete(Queue queue, Wanted wanted, long most) {
         return search(
@@ -167,7 +174,9 @@ public final class DelayEngine implements EnginePart {
                 most);
     }
 
-    /** Up to {@code most} of the messages that wait for this queue in buckets, as they lie there. */
+    /**
+     * Returns up to {@code most} of the messages in buckets that are destined for the given queue, in storage order.
+     */
     public CompletableFuture<List<MessageReference>> list(Queue queue, int most) {
         var found = new ArrayList<MessageReference>();
         return search(
@@ -192,21 +201,21 @@ public final class DelayEngine implements EnginePart {
         return search.found();
     }
 
-    /** Whether a message that may be seen at this time can wait for it in memory. */
+    /** Returns whether a message with the given due time can be held in memory. */
     public boolean isNear(long due) {
         return routing.isNear(due, clock.millis());
     }
 
     /**
-     * Has a message that a consumer gave back wait in a bucket.
+     * Moves a message that a consumer released to a bucket.
      *
-     * @param deliveries how often consumers had it
-     * @param firstReceived when they had it first, in milliseconds since the epoch, or 0
-     * @param shownId the id that CMQ callers see
+     * @param deliveries the number of times it has been delivered
+     * @param firstReceived the time of its first delivery in milliseconds since the epoch, or 0
+     * @param shownId the message id that CMQ callers see
      */
     public void postpone(Queue queue, MessageReference ref, long due, int deliveries, long firstReceived, long shownId)
             throws Exception {
-        // it may have been sent before the queue was cleared, and committed afterwards
+        // The message may have been sent before the queue was purged and committed afterward.
         var cleared = destinations
                 .find(queue.getID())
                 .map(Destinations.Destination::clearedBelow)
@@ -216,12 +225,12 @@ public final class DelayEngine implements EnginePart {
         mover.postpone(queue, ref, ticket);
     }
 
-    /** Has messages wait in buckets that an engine without buckets has stored; in the background. */
+    /** Moves delayed messages that were stored by a version without buckets into buckets, in the background. */
     public void evacuate(Queue queue, Later later) {
         scheduler.ask(new Evacuation(queue, later, destinations, mover));
     }
 
-    /** What is due later than this does not belong into memory; in milliseconds since the epoch. */
+    /** Returns the latest due time for which a message may be held in memory, in milliseconds since the epoch. */
     public long nearUntil() {
         return clock.millis() + DelayRouting.NEAR_MILLIS;
     }
@@ -231,10 +240,10 @@ public final class DelayEngine implements EnginePart {
         scheduler.close();
     }
 
-    /** Tells messages apart. */
+    /** Selects delayed messages. */
     @FunctionalInterface
     public interface Wanted {
-        /** Whether this one is meant, which was stored under the given number first. */
+        /** Returns whether the message is selected, given the id under which it was originally stored. */
         boolean test(Message message, long firstId);
     }
 }

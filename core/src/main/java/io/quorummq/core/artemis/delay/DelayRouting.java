@@ -18,16 +18,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Where a delayed message waits, decided before it is written for the first time: in memory, in its queue, if it is due
- * within moments and there is room, else in a bucket.
+ * Decides where a delayed message is held, before it is first written. It stays in memory in its queue if it is due
+ * soon and memory is available; otherwise it goes to a bucket.
  */
 final class DelayRouting implements ActiveMQServerMessagePlugin {
     private static final Logger LOG = LoggerFactory.getLogger(DelayRouting.class);
 
-    /** What is due later than this is noticed in time by itself. */
+    /**
+     * A message that is due sooner than this wakes the scheduler. Later ones are picked up in time by its regular
+     * rounds.
+     */
     private static final long URGENT_MILLIS = 2000;
 
-    /** What is due later does not wait in its queue, whatever room there is: it would keep others from it for too long. */
+    /**
+     * A message that is due later than this always goes to a bucket, because it would occupy memory that others need
+     * for too long.
+     */
     static final long NEAR_MILLIS = 120_000;
 
     private final ActiveMQServer server;
@@ -39,7 +45,11 @@ final class DelayRouting implements ActiveMQServerMessagePlugin {
     private final InstantSource clock;
     private final Runnable onUrgent;
 
-    /** @param onUrgent called when a message was put into a bucket that is due at once */
+    /**
+     * Creates the plugin.
+     *
+     * @param onUrgent called when a message that is due almost immediately is put into a bucket
+     */
     DelayRouting(
             ActiveMQServer server,
             Destinations destinations,
@@ -59,18 +69,24 @@ final class DelayRouting implements ActiveMQServerMessagePlugin {
         this.onUrgent = onUrgent;
     }
 
-    /** Whether a message that is due at this time can wait for it in memory. */
+    /** Returns whether a message with the given due time can be held in memory. */
     boolean isNear(long due, long now) {
         return due - now <= NEAR_MILLIS && destinations.hidden().delayedBytes() < memoryBytes / 2;
     }
 
-    /** A message that is kept back behind a backlog on pages would be read late, and then fill the memory. */
+    /**
+     * Returns whether the queue is paging. A delayed message behind a paged backlog would be read late and would then
+     * fill the memory.
+     */
     private static boolean isPaging(Queue queue) {
         var pages = queue.getPageSubscription();
         return pages != null && pages.isStorePaging();
     }
 
-    /** Throws nothing: Artemis would have taken note of the message's duplicate id, and accepted it without storing it. */
+    /**
+     * Reroutes a delayed message to a bucket if necessary. Never throws, because Artemis has already recorded the
+     * duplicate id and would accept a retry without storing it.
+     */
     @Override
     public void beforeMessageRoute(Message message, RoutingContext context, boolean direct, boolean rejectDuplicates) {
         try {
@@ -119,7 +135,8 @@ final class DelayRouting implements ActiveMQServerMessagePlugin {
             tx.addOperation(new TransactionOperationAbstract() {
                 @Override
                 public void afterCommit(Transaction committed) {
-                    // Artemis does so a moment later: who looks at the bucket in between would see it as not committed
+                    // Artemis commits the page transaction slightly later. Until then, a reader of the bucket would see
+                    // the message as uncommitted.
                     var pages = server.getPagingManager().getTransaction(committed.getID());
                     if (pages != null) {
                         pages.commit();
@@ -129,7 +146,8 @@ final class DelayRouting implements ActiveMQServerMessagePlugin {
 
                 @Override
                 public void afterRollback(Transaction rolledBack) {
-                    index.stays(bucket.bucket(), wake); // it takes its place on the page until somebody looks at it
+                    // The rolled-back message occupies its page until the bucket is read.
+                    index.stays(bucket.bucket(), wake);
                 }
             });
         }
@@ -140,7 +158,7 @@ final class DelayRouting implements ActiveMQServerMessagePlugin {
         return due == null ? 0 : due;
     }
 
-    /** What is outside a transaction is there when its write is durable. */
+    /** Adds a non-transacted message to the index once its write is durable. */
     @Override
     public void afterMessageRoute(
             Message message, RoutingContext context, boolean direct, boolean rejectDuplicates, RoutingStatus result) {

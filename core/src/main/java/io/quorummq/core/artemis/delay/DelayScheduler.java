@@ -28,14 +28,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The one thread that moves delayed messages: what is due first, then reading buckets whose time has come, then work that
- * takes long, a step of it at a time.
+ * The single thread that moves delayed messages. In each round it first moves the messages that are due, then reads the
+ * buckets that are due, and then runs one step of each kind of long-running job.
  */
 final class DelayScheduler implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DelayScheduler.class);
 
     private static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(40);
-    /** How late a message may be that nobody announced; also how soon it is noticed that the clock was put forward. */
+    /**
+     * The longest pause between rounds. It limits how late a message is delivered without a wake-up, and how long it
+     * takes to notice that the clock was advanced.
+     */
     private static final long PAUSE_MILLIS_MAX = 1000;
 
     private static final long PAUSE_MILLIS = 50;
@@ -55,14 +58,14 @@ final class DelayScheduler implements AutoCloseable {
     private final BucketCounts counts;
     private final Queue<Job> asked = new ConcurrentLinkedQueue<>();
     private final Deque<Job> searches = new ArrayDeque<>();
-    /** One after the other, so that what is late comes in order. */
+    /** The pending cascades. They run one at a time, so that overdue messages stay in order. */
     private final Deque<Cascade> cascades = new ArrayDeque<>();
 
     private @Nullable ScheduledFuture<?> next;
     private volatile boolean started;
     private volatile boolean woken;
     private volatile boolean ended;
-    /** Of the messages that were read; nothing tells the index of them. */
+    /** The earliest due time of the messages that have been read. The index does not track these. */
     private volatile long firstDue = Long.MAX_VALUE;
 
     DelayScheduler(
@@ -86,10 +89,10 @@ final class DelayScheduler implements AutoCloseable {
     }
 
     /**
-     * Begins, with buckets that a broker before this one may have filled.
+     * Starts the scheduler with the buckets that a previous leader may have filled.
      *
-     * @param arePrepared whether transactions are still open that were prepared under that broker: nobody says which messages
-     *     they bring
+     * @param arePrepared whether transactions prepared under the previous leader are still open; there is no
+     *     notification of the messages that they commit
      */
     void start(Collection<BucketQueue> filled, BooleanSupplier arePrepared) {
         var byTime = Comparator.comparing(BucketQueue::bucket, Wheel.byTime(clock.millis()));
@@ -98,18 +101,18 @@ final class DelayScheduler implements AutoCloseable {
         schedule(0);
     }
 
-    /** Whether all that lies in buckets is known. */
+    /** Returns whether all buckets have been counted. */
     boolean hasCounted() {
         return counts.areComplete();
     }
 
-    /** When the first message is due that was read and is not delivered, as of the last round. */
+    /** Returns the earliest due time of the messages that were read but not delivered, as of the last round. */
     OptionalLong firstDue() {
         var first = firstDue;
         return first == Long.MAX_VALUE ? OptionalLong.empty() : OptionalLong.of(first);
     }
 
-    /** Has this work done, beside all other. */
+    /** Submits a job, which runs interleaved with the scheduler's other work. */
     void ask(Job job) {
         asked.add(job);
         if (ended) {
@@ -118,12 +121,15 @@ final class DelayScheduler implements AutoCloseable {
         wake();
     }
 
-    /** Has these buckets counted anew, once they are quiet. On this thread, when work that was {@link #ask asked} for ends. */
+    /**
+     * Schedules a recount of these buckets for when they are idle. Must be called on the scheduler thread, when a
+     * {@link #ask submitted} job finishes.
+     */
     void countAgain(Collection<Bucket> inDoubt) {
         counts.countAgain(inDoubt);
     }
 
-    /** Looks at once whether there is something to do. */
+    /** Schedules a round immediately. */
     void wake() {
         if (!woken) {
             woken = true;
@@ -131,7 +137,7 @@ final class DelayScheduler implements AutoCloseable {
         }
     }
 
-    /** A round out of turn; answers whether more may be due by this time. */
+    /** Runs an extra round. The future tells whether more messages may be due by the given time. */
     CompletableFuture<Boolean> roundUntil(long time) {
         return new Calls(thread).call(() -> {
             var pause = work();
@@ -142,7 +148,10 @@ final class DelayScheduler implements AutoCloseable {
         });
     }
 
-    /** Nothing before {@link #start}: a bucket would be looked through while it is still to be counted. */
+    /**
+     * Schedules the next round. Does nothing before {@link #start}, because a bucket would otherwise be searched before
+     * it is counted.
+     */
     private synchronized void schedule(long delayMillis) {
         if (!started) {
             return;
@@ -200,7 +209,7 @@ final class DelayScheduler implements AutoCloseable {
         cascading.clear();
     }
 
-    /** One round; answers how long to pause before the next one, in milliseconds. */
+    /** Runs one round and returns the pause before the next one, in milliseconds. */
     private long work() {
         openDue();
         var moreIsDue = open.moveDue();
@@ -216,7 +225,10 @@ final class DelayScheduler implements AutoCloseable {
         return open.isEmpty() ? PAUSE_MILLIS_MAX : PAUSE_MILLIS;
     }
 
-    /** In the order in which their first messages are due: after a time without a broker all are late. */
+    /**
+     * Opens the buckets that are due, ordered by their earliest message. The order matters after an outage, when all of
+     * them are overdue.
+     */
     private void openDue() {
         var now = clock.millis();
         for (var bucket : index.toVisit(now)) {
@@ -246,7 +258,7 @@ final class DelayScheduler implements AutoCloseable {
         }
     }
 
-    /** A step of a search and a step of a cascade, so that neither keeps the other waiting. */
+    /** Runs one step of a search and one step of a cascade, so that neither starves the other. */
     private boolean stepOfLongWork() {
         for (var job = asked.poll(); job != null; job = asked.poll()) {
             searches.add(job);
@@ -261,7 +273,7 @@ final class DelayScheduler implements AutoCloseable {
         return searched || isCounting || cascade != null;
     }
 
-    /** A step of the first one, which is removed when it is done; answers whether there was one. */
+    /** Runs one step of the first job and removes the job when it is finished. Returns whether there was a job. */
     private static boolean step(Deque<? extends Job> jobs) {
         var job = jobs.peek();
         if (job == null) {
@@ -274,7 +286,10 @@ final class DelayScheduler implements AutoCloseable {
         return true;
     }
 
-    /** Begins to count the next bucket, beside those that are open because they are due; answers whether there was one. */
+    /**
+     * Starts counting the next bucket, in addition to the buckets that are open because they are due. Returns whether
+     * there was one.
+     */
     private boolean count() {
         if (!open.hasRoomToCount()) {
             return counts.hasUncounted();
@@ -298,7 +313,10 @@ final class DelayScheduler implements AutoCloseable {
         return true;
     }
 
-    /** Drops the messages, wherever they are in memory: another deals with them, and what is taken twice is counted twice. */
+    /**
+     * Drops these messages from all jobs and open buckets, because the caller is handling them. A message that is taken
+     * twice would be counted twice.
+     */
     void withdraw(Collection<Waiting> messages) {
         searches.forEach(job -> job.withdraw(messages));
         cascades.forEach(job -> job.withdraw(messages));
@@ -315,7 +333,10 @@ final class DelayScheduler implements AutoCloseable {
         asked.forEach(Job::close);
     }
 
-    /** Stops; what is being moved is moved or is where it was. Interrupts nothing: that would close the files being read. */
+    /**
+     * Stops the scheduler. A message that is being moved either arrives or stays where it was. The thread is not
+     * interrupted, because that would close the files that it is reading.
+     */
     @Override
     public void close() {
         ended = true;
@@ -323,7 +344,7 @@ final class DelayScheduler implements AutoCloseable {
         thread.shutdown();
         try {
             if (thread.awaitTermination(CLOSE_SECONDS_MAX, TimeUnit.SECONDS)) {
-                end(); // it may have stopped between two steps of a search that somebody waits for
+                end(); // The thread may have stopped between two steps of a search that a caller is waiting for.
             } else {
                 LOG.warn("The delay scheduler did not stop within {} s", CLOSE_SECONDS_MAX);
             }

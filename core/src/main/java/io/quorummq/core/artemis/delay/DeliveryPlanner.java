@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.activemq.artemis.api.core.Message;
 
-/** Decides what is to be done with a delayed message, as its queues are now. */
+/** Decides what to do with a delayed message, based on the current state of its destination queues. */
 final class DeliveryPlanner {
     private final Destinations destinations;
 
@@ -15,14 +15,14 @@ final class DeliveryPlanner {
     }
 
     /**
-     * What is to be done with a message now. Where neither queues nor ids are named it is deleted.
+     * The action to take for a message now. If both lists are empty, the message is deleted.
      *
-     * @param deliver the queues that it goes to
-     * @param stay the ids of the queues for which it waits on
+     * @param deliver the queues to deliver it to
+     * @param stay the ids of the queues for which it remains delayed
      */
     record DeliveryPlan(List<Destination> deliver, List<Long> stay) {}
 
-    /** When something has to be done about the message; at once if nothing wants it any more. */
+    /** Returns when the message must next be processed, or 0 (immediately) if no queue needs it any more. */
     long wake(Ticket ticket, Message message) {
         return live(ticket).stream()
                 .mapToLong(destination -> Math.min(ticket.due(), destination.expiresAt(message)))
@@ -30,14 +30,14 @@ final class DeliveryPlanner {
                 .orElse(0);
     }
 
-    /** The ids of the queues that still want the message. */
+    /** Returns the ids of the queues that still need the message. */
     List<Long> wanting(Ticket ticket) {
         return live(ticket).stream()
                 .map(destination -> destination.queue().getID())
                 .toList();
     }
 
-    /** What is to be done at this time. */
+    /** Returns the action to take for the message at the given time. */
     DeliveryPlan plan(long now, Ticket ticket, Message message) {
         var deliver = new ArrayList<Destination>();
         var stay = new ArrayList<Long>();

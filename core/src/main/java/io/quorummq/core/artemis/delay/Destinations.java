@@ -8,41 +8,50 @@ import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 
-/** The queues that delayed messages are for, as the delay scheduler needs them. */
+/** The delay scheduler's view of the queues that delayed messages are destined for. */
 public interface Destinations {
-    /** The queue with this id; empty if it was deleted, or is none whose messages may wait in a bucket. */
+    /** Returns the queue with the given id, or empty if it was deleted or its messages cannot be held in buckets. */
     Optional<Destination> find(long queueId);
 
-    /** What is kept back in memory, in all queues together. */
+    /** Returns the totals of the hidden messages held in memory across all queues. */
     HiddenTotals hidden();
 
-    /** The id that CMQ callers see of a message that is being stored under this number. */
+    /** Returns the id that CMQ callers see for a message that is being stored under the given internal id. */
     long shownId(Message message, long id);
 
-    /** Has CMQ callers see the message, which is being stored under this number, under this id. */
+    /** Sets the id that CMQ callers see for a message that is being stored under the given internal id. */
     void show(Message message, long id, long shownId);
 
-    /** The message, which this transaction removes from its queue, comes to it once more when it is due. */
+    /**
+     * Notifies the queue that this transaction removes the message only temporarily, and that it returns when it is
+     * due.
+     */
     void postponed(Transaction tx, Queue queue, MessageReference ref) throws Exception;
 
-    /** One of them. */
+    /** A queue that delayed messages are destined for. */
     interface Destination {
-        /** Where the message goes when it is due. */
+        /** Returns the queue that receives the message when it is due. */
         Queue queue();
 
-        /** Whether a message that goes there now would be dropped, because the queue is full. */
+        /** Returns whether the queue is full and would drop a message delivered now. */
         boolean drops();
 
-        /** Messages that were stored first under a smaller number than this were deleted while they waited. */
+        /**
+         * Returns the id below which messages were purged while they were delayed. It is compared with a message's
+         * original id.
+         */
         long clearedBelow();
 
-        /** When the message has no place in its queue any more, due or not; {@link Long#MAX_VALUE} for never. */
+        /**
+         * Returns when the message expires in this queue, whether or not it is due, or {@link Long#MAX_VALUE} for
+         * never.
+         */
         long expiresAt(Message message);
 
-        /** Whether a message that has expired goes elsewhere instead of being deleted. */
+        /** Returns whether an expired message is moved elsewhere instead of being deleted. */
         boolean keepsExpired();
 
-        /** Has the message, which this transaction stores in the queue, go on with the count that it had. */
+        /** Restores the delivery count of a message that this transaction stores in the queue. */
         void restoreCount(Transaction tx, Message stored, int deliveries, long firstReceived) throws Exception;
     }
 }

@@ -9,7 +9,7 @@ import org.apache.activemq.artemis.core.persistence.OperationContext;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.jspecify.annotations.Nullable;
 
-/** Lets this thread wait until all that it stores between construction and {@link #close()} is durable. */
+/** Lets a thread wait until everything that it stores between construction and {@link #close()} is durable. */
 final class DurableCommit implements AutoCloseable {
     private final ActiveMQServer server;
     private final CompletableFuture<Boolean> durable = new CompletableFuture<>();
@@ -36,7 +36,10 @@ final class DurableCommit implements AutoCloseable {
         server.getStorageManager().clearContext();
     }
 
-    /** Returns when it is; however long that takes, because what was handed over may become durable at any time. */
+    /**
+     * Waits until the writes are durable. There is no timeout, because a submitted write can still become durable at
+     * any time.
+     */
     void await() {
         try {
             durable.join();
@@ -45,12 +48,12 @@ final class DurableCommit implements AutoCloseable {
         }
     }
 
-    /** Has nobody wait any longer; whether it is durable is unknown. */
+    /** Aborts the wait, leaving it unknown whether the writes are durable. */
     void giveUp() {
         durable.completeExceptionally(new IllegalStateException("the broker is shutting down"));
     }
 
-    /** Nothing more can be stored by this engine; what was handed over last may be durable or not. */
+    /** Thrown when the engine can no longer store anything. The last submitted writes may or may not be durable. */
     static final class StoreEnded extends RuntimeException {
         private static final long serialVersionUID = 1L;
 

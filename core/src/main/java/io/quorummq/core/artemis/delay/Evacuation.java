@@ -9,7 +9,7 @@ import org.apache.activemq.artemis.core.server.Queue;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Moves messages of one queue out of memory into buckets. */
+/** A job that moves the delayed messages of one queue from memory to buckets. */
 final class Evacuation implements Job {
     private static final Logger LOG = LoggerFactory.getLogger(Evacuation.class);
     private static final int BATCH_MESSAGES = 256;

@@ -4,18 +4,19 @@ package io.quorummq.core.artemis.delay;
 import java.util.Collection;
 
 /**
- * Work of the delay scheduler that may take long, done in steps so that what is due meanwhile is not late. What a step has found
- * it deals with before it ends, or drops when it is told to: between two steps others delete or move messages.
+ * A long-running task of the delay scheduler, executed in steps so that messages that become due in the meantime are
+ * not late. Other work can delete or move messages between steps, so a step must either handle the messages that it
+ * finds before it returns, or drop them when they are withdrawn.
  */
 interface Job extends AutoCloseable {
     /**
-     * Goes on until about this time, by the clock that {@link System#nanoTime} reads.
+     * Runs until approximately the given {@link System#nanoTime} deadline.
      *
-     * @return whether the work is done
+     * @return whether the job is finished
      */
     boolean step(long deadlineNanos);
 
-    /** Drops these messages, if they are held, because another deals with them. */
+    /** Drops these messages, if the job holds them, because other work is handling them. */
     default void withdraw(Collection<Waiting> messages) {}
 
     @Override

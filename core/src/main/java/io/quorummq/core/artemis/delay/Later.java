@@ -4,11 +4,11 @@ package io.quorummq.core.artemis.delay;
 import java.util.List;
 import org.apache.activemq.artemis.core.server.MessageReference;
 
-/** The messages that one queue keeps in memory though they are due much later. */
+/** The delayed messages that a queue holds in memory even though they are due much later. */
 public interface Later {
-    /** Takes some of them; none when there are no more. */
+    /** Removes and returns up to the given number of messages, or an empty list if none remain. */
     List<MessageReference> take(int most);
 
-    /** Takes back one that cannot wait elsewhere. */
+    /** Returns a message to memory because it could not be moved to a bucket. */
     void keep(MessageReference ref);
 }

@@ -31,8 +31,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves messages out of buckets: a copy to where each goes and the acknowledgement of what lay in the bucket, in one
- * transaction, so that a crash at any point leaves it in one place.
+ * Moves messages out of buckets. The copy to the destination and the acknowledgement in the bucket are in one
+ * transaction, so after a crash at any point the message is in exactly one place.
  */
 final class Mover {
     private static final Logger LOG = LoggerFactory.getLogger(Mover.class);
@@ -65,9 +65,9 @@ final class Mover {
     }
 
     /**
-     * Does with each of these messages what is to be done now, in this order; returns when that is durable.
+     * Delivers, moves or deletes each message as planned, in the given order, and returns when the result is durable.
      *
-     * @return those that could not be moved and stay where they were
+     * @return the messages that could not be moved and remain in their buckets
      */
     List<Waiting> move(List<Waiting> batch) {
         try {
@@ -124,7 +124,7 @@ final class Mover {
                 now);
     }
 
-    /** Deletes these messages as far as they are for this queue; returns when that is durable. */
+    /** Removes the given queue from the destinations of these messages, and returns when that is durable. */
     void withdraw(List<Waiting> messages, long queueId) {
         try {
             settle(messages, waiting -> planWithout(queueId, waiting.ticket()), clock.millis());
@@ -176,7 +176,7 @@ final class Mover {
         commit.await();
     }
 
-    /** Has {@link #move} wait no longer for what it has handed to the store. */
+    /** Stops the mover, so that {@link #move} no longer waits for the writes that it has submitted. */
     void stop() {
         stopped = true;
         var waitedFor = current;
@@ -203,7 +203,10 @@ final class Mover {
         }
     }
 
-    /** After all else in the transaction that may fail: Artemis passes over the message from now on, rolled back or not. */
+    /**
+     * Acknowledges the message in its bucket. This must come after everything else in the transaction that can fail,
+     * because Artemis skips the message from now on, even after a rollback.
+     */
     private void take(Waiting waiting, DeliveryPlan plan, Transaction tx) throws Exception {
         var ticket = waiting.ticket();
         waiting.bucket().acknowledge(tx, waiting.ref(), AckReason.NORMAL, null, false);
@@ -256,7 +259,7 @@ final class Mover {
 
             @Override
             public void afterRollback(Transaction rolledBack) {
-                index.stays(bucket, due); // the copy takes its place on the page until somebody looks at it
+                index.stays(bucket, due); // The rolled-back copy occupies its page until the bucket is read.
             }
         });
     }
@@ -275,8 +278,8 @@ final class Mover {
     }
 
     /**
-     * Moves a message from its queue to a bucket: a consumer gave it back, and it is to be delivered again much later; or its place
-     * is behind those that the queue has on pages.
+     * Moves a message from its queue to a bucket. This is used when a consumer released the message and its redelivery
+     * is far in the future, or when the message belongs behind the queue's paged messages.
      */
     void postpone(Queue queue, MessageReference ref, Ticket ticket) throws Exception {
         var tx = new TransactionImpl(storage());
@@ -291,7 +294,7 @@ final class Mover {
         tx.commit();
     }
 
-    /** Moves messages from their queue to buckets; returns when that is durable. */
+    /** Moves messages from their queue to buckets, and returns when that is durable. */
     void postpone(Queue queue, List<MessageReference> refs, Function<MessageReference, Ticket> tickets)
             throws Exception {
         inOneTransaction(tx -> {

@@ -15,7 +15,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
-/** The fine buckets whose time has come: they are read ahead, and their messages go to their queues when they are due. For one thread. */
+/**
+ * Manages the fine buckets that are due. They are read ahead, and each message is moved to its queues when it is due.
+ * Not thread-safe.
+ */
 final class OpenBuckets implements AutoCloseable {
     private static final long MOVE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
     private static final long READ_NANOS = TimeUnit.MILLISECONDS.toNanos(40);
@@ -50,9 +53,9 @@ final class OpenBuckets implements AutoCloseable {
     }
 
     /**
-     * When messages are tried again that could not be moved.
+     * A scheduled retry of messages that could not be moved.
      *
-     * @param due when the first of them was
+     * @param due the earliest due time of those messages
      */
     private record Retry(long atNanos, long due) {}
 
@@ -64,28 +67,32 @@ final class OpenBuckets implements AutoCloseable {
         return open.containsKey(bucket);
     }
 
-    /** Whether one more may be opened because it is due. */
+    /** Returns whether another due bucket can be opened. */
     boolean hasRoom() {
         return open.size() < BUCKETS_MAX;
     }
 
-    /** Whether one more may be opened to be counted, beside those that are due. */
+    /** Returns whether a bucket can be opened for counting, in addition to those that are due. */
     boolean hasRoomToCount() {
         return open.size() <= BUCKETS_MAX;
     }
 
-    /** @param census counts what is read for the first time; null where that is known */
+    /**
+     * Opens a bucket.
+     *
+     * @param census counts the messages as they are first read, or null if the bucket is already counted
+     */
     void open(BucketQueue queue, @Nullable Census census) {
         open.put(queue.bucket(), new ReadBucket(queue, planner, index, census));
     }
 
-    /** Whether messages are due by this time, as far as is known. */
+    /** Returns whether more messages may be due by the given time. */
     boolean isMoreDue(long now) {
         return open.values().stream()
                 .anyMatch(bucket -> !bucket.isAtEnd() || bucket.firstDue().orElse(Long.MAX_VALUE) <= now);
     }
 
-    /** Moves what is due, for a while; answers whether more is. */
+    /** Moves due messages for a limited time, and returns whether more are due. */
     boolean moveDue() {
         var deadline = System.nanoTime() + MOVE_NANOS;
         var isMoreDue = moveSome();
@@ -124,7 +131,7 @@ final class OpenBuckets implements AutoCloseable {
         }
     }
 
-    /** Has messages of this bucket tried again that could not be moved, the first of which was due at this time. */
+    /** Schedules a retry for the messages of a bucket that could not be moved, given their earliest due time. */
     void retryLater(Bucket bucket, long due) {
         retries.merge(
                 bucket,
@@ -132,7 +139,10 @@ final class OpenBuckets implements AutoCloseable {
                 (known, added) -> new Retry(known.atNanos, Math.min(known.due, added.due)));
     }
 
-    /** They wait on their pages, not here: the memory, and the buckets that may be open, are for those that can be moved. */
+    /**
+     * Starts the retries that are due. Failed messages wait on their pages, so that memory and the limited number of
+     * open buckets remain available for messages that can be moved.
+     */
     void retry() {
         var now = System.nanoTime();
         retries.entrySet().removeIf(entry -> {
@@ -149,7 +159,10 @@ final class OpenBuckets implements AutoCloseable {
         });
     }
 
-    /** When the first message is due that was read and is not delivered, else {@link Long#MAX_VALUE}. */
+    /**
+     * Returns the earliest due time of the messages that were read but not delivered, or {@link Long#MAX_VALUE} if
+     * there are none.
+     */
     long firstDue() {
         return LongStream.concat(
                         open.values().stream().flatMapToLong(bucket -> bucket.firstDue().stream()),
@@ -158,7 +171,10 @@ final class OpenBuckets implements AutoCloseable {
                 .orElse(Long.MAX_VALUE);
     }
 
-    /** Reads on, for a while, and closes those of which nothing is due soon; answers whether there is more to read. */
+    /**
+     * Continues reading for a limited time and closes the buckets that have nothing due soon. Returns whether there is
+     * more to read.
+     */
     boolean read() {
         var more = false;
         for (var bucket : List.copyOf(open.values())) {
@@ -173,7 +189,7 @@ final class OpenBuckets implements AutoCloseable {
         return more;
     }
 
-    /** What the others leave, but always enough to go on. */
+    /** Returns the memory that a bucket may use: whatever the others leave free, but always enough to make progress. */
     private long bytesMax(ReadBucket bucket) {
         var others = open.values().stream()
                 .filter(other -> other != bucket)
@@ -182,7 +198,7 @@ final class OpenBuckets implements AutoCloseable {
         return Math.max(BUCKET_BYTES_MIN, memoryBytes - destinations.hidden().delayedBytes() - others);
     }
 
-    /** Drops these messages, because another deals with them. */
+    /** Drops these messages because other work is handling them. */
     void withdraw(Collection<Waiting> messages) {
         for (var waiting : messages) {
             var bucket = open.get(waiting.bucket().bucket());
@@ -192,7 +208,7 @@ final class OpenBuckets implements AutoCloseable {
         }
     }
 
-    /** Closes all, to be looked at again at once; answers those that had not been counted to their end. */
+    /** Closes all buckets and marks them to be reopened immediately. Returns those that were not fully counted. */
     List<BucketQueue> beginAnew() {
         retries.clear();
         var uncounted = open.values().stream()

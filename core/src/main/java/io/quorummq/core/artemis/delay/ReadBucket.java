@@ -14,34 +14,40 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The messages of one fine bucket that are due first, in memory and in order; as many as there is room for. The others are
- * read when these have gone: reading the bucket again costs less than writing its messages to finer ones would. For one
- * thread.
+ * Holds the earliest messages of one fine bucket in memory, sorted by due time, up to a memory limit. The rest are read
+ * after these have been moved, because rereading the bucket is cheaper than writing its messages to finer buckets. Not
+ * thread-safe.
  */
 final class ReadBucket implements AutoCloseable {
-    /** What is due later than this is of a later round. */
+    /** Messages due further ahead than this belong to a later rotation of the wheel. */
     private static final long WINDOW_MILLIS = 200_000;
 
     private final BucketQueue queue;
     private final DeliveryPlanner planner;
     private final DelayIndex index;
     private final TreeSet<Waiting> messages = new TreeSet<>(Waiting.BY_TIME);
-    /** Those and the ones that were taken because they are due, by their position. */
+    /** The sorted messages and those already taken as due, by position. */
     private final Map<Long, Waiting> known = new HashMap<>();
 
-    /** The positions of those that could not be moved; they are left on their pages, so that others have room. */
+    /**
+     * The positions of the messages that could not be moved. They are left on their pages to free memory for others.
+     */
     private final Set<Long> stuck = new HashSet<>();
 
     private long firstStuck = Long.MAX_VALUE;
     private @Nullable Census census;
     private BucketReader reader;
     private long bytes;
-    /** What is due from then on was left on its pages. */
+    /** Messages due at or after this time were left on their pages. */
     private long until = Long.MAX_VALUE;
 
     private boolean atEnd;
 
-    /** @param census counts what is read for the first time; null where that is known */
+    /**
+     * Opens the bucket for reading.
+     *
+     * @param census counts the messages as they are first read, or null if the bucket is already counted
+     */
     ReadBucket(BucketQueue queue, DeliveryPlanner planner, DelayIndex index, @Nullable Census census) {
         this.queue = queue;
         this.planner = planner;
@@ -57,31 +63,31 @@ final class ReadBucket implements AutoCloseable {
         return queue;
     }
 
-    /** The memory that the messages take. */
+    /** Returns the memory used by the messages. */
     long bytes() {
         return bytes;
     }
 
-    /** Whether there is nothing to read now. */
+    /** Returns whether there is currently nothing more to read. */
     boolean isAtEnd() {
         return atEnd;
     }
 
-    /** When the first message that is in memory is due. */
+    /** Returns the due time of the first message in memory. */
     OptionalLong firstDue() {
         return messages.isEmpty()
                 ? OptionalLong.empty()
                 : OptionalLong.of(messages.first().wake());
     }
 
-    /** Reads on, within this much memory, until about this time. */
+    /** Continues reading within the given memory limit until approximately the deadline. */
     void read(long now, long bytesMax, long deadlineNanos) {
         if (atEnd && isToBeReadAgain(now, bytesMax)) {
             readAgain();
         }
         do {
             if (bytes >= bytesMax && !messages.isEmpty() && messages.last().wake() <= now) {
-                return; // more than fits is due: what is here has to go first
+                return; // More messages are due than fit in memory, so those already read must be moved first.
             }
             for (var waiting : reader.next()) {
                 take(waiting, now, bytesMax);
@@ -126,12 +132,18 @@ final class ReadBucket implements AutoCloseable {
         }
     }
 
-    /** A bucket that is only counted is not held open for messages that are due in minutes: others have to be counted. */
+    /**
+     * Returns how far ahead messages are kept in memory. A bucket that is only being counted is not held open for
+     * messages that are due in minutes, because other buckets need counting too.
+     */
     private long windowMillis() {
         return census == null ? WINDOW_MILLIS : 2 * Wheel.READ_AHEAD.toMillis();
     }
 
-    /** Takes what is due, in order; {@link #gone} or {@link #failed} has to follow for each. */
+    /**
+     * Removes and returns the due messages in order. The caller must then call {@link #gone} or {@link #failed} for
+     * each.
+     */
     List<Waiting> due(long now, int max) {
         var due = new ArrayList<Waiting>();
         while (!messages.isEmpty() && messages.first().wake() <= now && due.size() < max) {
@@ -140,7 +152,7 @@ final class ReadBucket implements AutoCloseable {
         return due;
     }
 
-    /** The message is in this bucket no longer. */
+    /** Records that the message has left this bucket. */
     void gone(Waiting waiting) {
         reader.gone(waiting.position());
         forget(waiting);
@@ -153,21 +165,24 @@ final class ReadBucket implements AutoCloseable {
         }
     }
 
-    /** The message could not be moved, and is passed over until {@link #retry}. */
+    /** Records that the message could not be moved. It is skipped until {@link #retry} is called. */
     void failed(Waiting waiting) {
         forget(waiting);
         stuck.add(waiting.position());
         firstStuck = Math.min(firstStuck, waiting.wake());
     }
 
-    /** What could not be moved is read, and tried, again. */
+    /** Makes the messages that could not be moved eligible to be read and tried again. */
     void retry() {
         until = Math.min(until, firstStuck);
         stuck.clear();
         firstStuck = Long.MAX_VALUE;
     }
 
-    /** Drops the message, if it is here, because another deals with it: by its position, since its time may have changed. */
+    /**
+     * Drops the message, if present, because other work is handling it. It is looked up by position, because its due
+     * time may have changed.
+     */
     void withdraw(Waiting waiting) {
         reader.gone(waiting.position());
         var here = known.get(waiting.position());
@@ -176,12 +191,12 @@ final class ReadBucket implements AutoCloseable {
         }
     }
 
-    /** Whether what is read is still counted. */
+    /** Returns whether the bucket is still being counted. */
     boolean isCounting() {
         return census != null;
     }
 
-    /** Whether nothing of this bucket is due for a while. */
+    /** Returns whether the bucket has no messages that are due soon. */
     boolean isDone(long now) {
         return atEnd && known.isEmpty() && until - Wheel.READ_AHEAD.toMillis() > now;
     }

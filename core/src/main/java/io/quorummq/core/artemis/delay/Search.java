@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Looks through buckets for messages, in no order of time, and does something with those that it finds. */
+/** A job that scans buckets for matching messages, in no particular time order, and applies an action to them. */
 final class Search implements Job {
     private static final int BATCH_MESSAGES = 256;
 
@@ -24,13 +24,17 @@ final class Search implements Job {
     private @Nullable BucketReader reader;
     private long count;
 
-    /** What is done with messages that were found. */
+    /** The action applied to the matching messages. */
     @FunctionalInterface
     interface Action {
         void take(List<Waiting> messages);
     }
 
-    /** @param most after how many messages the search ends */
+    /**
+     * Creates a search.
+     *
+     * @param most the number of matches after which the search ends
+     */
     Search(
             Collection<BucketQueue> buckets,
             DeliveryPlanner planner,
@@ -44,7 +48,7 @@ final class Search implements Job {
         this.most = most;
     }
 
-    /** How many were found, once all was looked through. */
+    /** Returns a future that completes with the number of matches when the search has finished. */
     CompletableFuture<Long> found() {
         return found;
     }

@@ -11,17 +11,17 @@ import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.reader.MessageUtil;
 
 /**
- * What a message in a bucket carries with it: where it goes, and what must not be forgotten on the way.
+ * The metadata attached to a message in a bucket: its destinations and the state that must survive each move.
  *
- * @param firstId the number of the message when it was stored first; later ones of its queue have greater numbers
- * @param shownId the id that CMQ callers see
- * @param due when it may be seen, in milliseconds since the epoch
- * @param deliveries how often consumers had it before it was delayed
- * @param firstReceived when they had it first, or 0
- * @param queues the ids of the queues that it is for
+ * @param firstId the id under which the message was first stored; later messages of its queue have greater ids
+ * @param shownId the message id that CMQ callers see
+ * @param due when the message becomes visible, in milliseconds since the epoch
+ * @param deliveries the number of deliveries before the message was delayed
+ * @param firstReceived the time of the first delivery, or 0
+ * @param queues the ids of the destination queues
  */
 record Ticket(long firstId, long shownId, long due, int deliveries, long firstReceived, List<Long> queues) {
-    /** Artemis keeps names that begin like this from JMS applications. */
+    /** The property that holds the ticket. Artemis hides names with this prefix from JMS applications. */
     private static final SimpleString PROPERTY =
             SimpleString.of(MessageUtil.CONNECTION_ID_PROPERTY_NAME + "_QMQ_DELAYED");
 
@@ -33,7 +33,7 @@ record Ticket(long firstId, long shownId, long due, int deliveries, long firstRe
         queues = List.copyOf(queues);
     }
 
-    /** Attaches this to the message. */
+    /** Attaches this ticket to the message. */
     void attachTo(Message message) {
         var bytes = ByteBuffer.allocate(SIZE_WITHOUT_QUEUES + queues.size() * Long.BYTES)
                 .put(VERSION)
@@ -48,12 +48,12 @@ record Ticket(long firstId, long shownId, long due, int deliveries, long firstRe
         message.putExtraBytesProperty(PROPERTY, bytes.array());
     }
 
-    /** Takes the ticket off the message, which has arrived. */
+    /** Removes the ticket from a message that is being delivered to its queue. */
     static void detachFrom(Message message) {
         message.removeExtraBytesProperty(PROPERTY);
     }
 
-    /** What the message carries; empty if that is no ticket of ours. */
+    /** Returns the ticket of a message, or empty if it has no valid one. */
     static Optional<Ticket> of(Message message) {
         byte[] bytes;
         try {

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /**
- * Delays: messages that are due later than in a moment wait in bucket queues on pages, whatever protocol they came
- * by, and are moved to their queues when they are due. {@code docs/time.md} has the picture.
+ * Delayed delivery for all protocols. Messages that are not due soon are paged to bucket queues and moved to their
+ * destination queues when they are due. See {@code docs/time.md} for an overview.
  */
 @NullMarked
 package io.quorummq.core.artemis.delay;

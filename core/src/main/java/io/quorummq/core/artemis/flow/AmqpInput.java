@@ -29,12 +29,12 @@ public final class AmqpInput implements ProtocolInput {
         this.alarm = alarm;
     }
 
-    /** Notes a delivery whose remaining frames have not arrived yet. */
+    /** Records a delivery whose remaining frames have not arrived yet. */
     public void onPartial(Delivery delivery) {
         partial.add(delivery);
     }
 
-    /** Notes a message that is about to be queued in the executor of its session. */
+    /** Records a message that is about to be queued in the executor of its session. */
     public void onMessage(AMQPSessionCallback session, Delivery delivery, Message message) {
         if (alarm.isRaised() && !delivery.remotelySettled()) {
             message.setUserContext(AmqpInput.class, true);

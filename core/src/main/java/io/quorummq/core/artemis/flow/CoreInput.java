@@ -16,7 +16,7 @@ import org.apache.activemq.artemis.core.protocol.core.impl.wireformat.SessionSen
 import org.apache.activemq.artemis.core.server.ServerSession;
 import org.apache.activemq.artemis.utils.actors.Actor;
 
-/** The input of a core connection. Each of its sessions queues packets in an actor of its own. */
+/** The input of a core connection. Each of its sessions queues packets in its own actor. */
 final class CoreInput extends FramedInput {
     private static final VarHandle CHANNELS = PrivateField.of(RemotingConnectionImpl.class, "channels", Map.class);
     private static final VarHandle PACKET_ACTOR =
@@ -27,7 +27,10 @@ final class CoreInput extends FramedInput {
     private final MemoryAlarm alarm;
     private final SessionExecutors executors = new SessionExecutors();
 
-    /** A large message is a new object by the time it is routed, so it cannot be marked when it arrives. */
+    /**
+     * Whether the client sends large messages without waiting for a response. This is tracked per connection, because a
+     * large message is a new object by the time it is routed and cannot be marked on arrival.
+     */
     private volatile boolean sendsLargeMessagesUnconfirmed;
 
     CoreInput(RemotingConnectionImpl connection, ChannelPipeline pipeline, MemoryAlarm alarm) {
@@ -65,7 +68,9 @@ final class CoreInput extends FramedInput {
         return executors.areIdle();
     }
 
-    /** Core clients choose their own time to live, which may be a few seconds. */
+    /**
+     * Keeps the connection alive. Core clients choose their own time to live, which can be as short as a few seconds.
+     */
     @Override
     public void keepAlive() {
         markDataReceived(connection);

@@ -17,7 +17,9 @@ abstract class FramedInput implements ProtocolInput {
 
     private long bytesSinceLastFrame;
 
-    /** Observes the frame decoder, which is the last decoder of the pipeline. */
+    /**
+     * Installs a handler after the frame decoder, which is the last decoder in the pipeline, to detect complete frames.
+     */
     FramedInput(ChannelPipeline pipeline) {
         var decoder = "";
         for (var handler : pipeline) {

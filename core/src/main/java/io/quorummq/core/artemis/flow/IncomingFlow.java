@@ -23,9 +23,9 @@ import org.apache.activemq.artemis.spi.core.remoting.Connection;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the memory for messages that an engine has received but not yet routed, by giving every connection a {@link ReadThrottle}.
- * The credit of the protocols does not limit it: AMQP counts messages and not bytes, core clients can disable credit, and neither
- * considers other producers.
+ * Limits the memory for messages that an engine has received but not yet routed, by giving every connection a
+ * {@link ReadThrottle}. Protocol-level credit is not sufficient: AMQP counts messages rather than bytes, core clients
+ * can disable credit, and neither takes other producers into account.
  */
 public final class IncomingFlow implements ActiveMQServerConnectionPlugin, Interceptor {
     private static final AttributeKey<ReadThrottle> THROTTLE = AttributeKey.valueOf(ReadThrottle.class, "throttle");
@@ -40,12 +40,12 @@ public final class IncomingFlow implements ActiveMQServerConnectionPlugin, Inter
         this.nanoTicker = nanoTicker;
     }
 
-    /** The size of the largest frame that is read. */
+    /** Returns the maximum size of a frame that will be read. */
     public long frameBytesMax() {
         return memory.frameBytesMax();
     }
 
-    /** Runs on the event loop of the connection, once its protocol is known. */
+    /** Installs the throttle. Runs on the connection's event loop once its protocol is known. */
     @Override
     public void afterCreateConnection(RemotingConnection connection) {
         if (connection.getTransportConnection() instanceof NettyConnection netty) {
@@ -86,12 +86,12 @@ public final class IncomingFlow implements ActiveMQServerConnectionPlugin, Inter
         return true;
     }
 
-    /** The input of an AMQP connection; null if the connection does not use the network. */
+    /** Returns the input of an AMQP connection, or null if it is not a network connection. */
     public static @Nullable AmqpInput amqpInputOf(Connection transport) {
         return inputOf(transport) instanceof AmqpInput input ? input : null;
     }
 
-    /** Slows down the connection of a producer for a moment. */
+    /** Briefly slows down a producer's connection. */
     public static void throttle(ServerSession producer) {
         var throttle = throttleOf(producer.getRemotingConnection().getTransportConnection());
         if (throttle != null) {
@@ -99,7 +99,10 @@ public final class IncomingFlow implements ActiveMQServerConnectionPlugin, Inter
         }
     }
 
-    /** Whether the producer would learn that this message is rejected, and its consumers would stay connected. */
+    /**
+     * Returns whether this message can be rejected in a way that the producer notices and that leaves its consumers
+     * connected.
+     */
     public static boolean canReject(ServerSession producer, Message message, boolean isTransacted) {
         var transport = producer.getRemotingConnection().getTransportConnection();
         var input = inputOf(transport);

@@ -6,9 +6,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** The data that all connections of an engine have received and that is not yet routed. */
+/** Accounts for the data that all connections of an engine have received but not yet routed. */
 final class IncomingMemory {
-    /** A frame is copied several times before it is stored, so one frame may take only this fraction of the heap. */
+    /**
+     * The divisor that limits a single frame to a fraction of the heap, because a frame is copied several times before
+     * it is stored.
+     */
     private static final int FRAMES_PER_HEAP = 8;
 
     private final long bytesMax;
@@ -43,7 +46,10 @@ final class IncomingMemory {
         return largeFrameBytes.get() <= bytesMax;
     }
 
-    /** Without room, one connection at a time may complete its frame. If all were paused, no memory would ever be freed. */
+    /**
+     * Tries to become the one connection that may complete its frame while the memory is full. If all connections were
+     * paused, no memory would ever be freed.
+     */
     boolean tryTakeTurn(ReadThrottle reader) {
         return largeFrameReader.compareAndSet(null, reader);
     }

@@ -23,7 +23,10 @@ final class MqttInput extends FramedInput {
         this.actor = ACTOR.get(pipeline.get(MQTTProtocolHandler.class));
     }
 
-    /** A client cannot send PINGREQ in the middle of a large packet, and Artemis counts only complete packets. */
+    /**
+     * Treats any received bytes as a sign of life. A client cannot send PINGREQ in the middle of a large packet, and
+     * Artemis counts only complete packets.
+     */
     @Override
     public void received(int bytes) {
         super.received(bytes);
@@ -40,7 +43,10 @@ final class MqttInput extends FramedInput {
         return SessionExecutors.isIdle(actor);
     }
 
-    /** A rejection closes the connection. The client then resends a message of QoS 1 or 2, which are the durable ones. */
+    /**
+     * Allows rejecting only durable messages from clients without consumers. A rejection closes the connection, after
+     * which the client resends messages of QoS 1 or 2, which are the durable ones.
+     */
     @Override
     public boolean canReject(ServerSession session, Message message, boolean isTransacted) {
         return message.isDurable() && session.getConsumerCount() == 0;

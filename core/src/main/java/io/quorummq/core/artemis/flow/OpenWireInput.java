@@ -33,7 +33,7 @@ final class OpenWireInput extends FramedInput {
 
     @Override
     public boolean canReject(ServerSession session, Message message, boolean isTransacted) {
-        // Artemis sends advisories through a session of the connection that causes them
+        // Artemis sends advisory messages through a session of the connection that triggers them.
         if (message.getAddress().startsWith(OpenWire.ADVISORY_PREFIX)) {
             return false;
         }

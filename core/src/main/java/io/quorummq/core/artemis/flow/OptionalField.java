@@ -4,11 +4,14 @@ package io.quorummq.core.artemis.flow;
 import java.lang.reflect.Field;
 import org.jspecify.annotations.Nullable;
 
-/** A field of a class in one of Artemis' optional protocol modules, against which this module is not compiled. */
+/**
+ * Provides reflective access to a field in one of Artemis' optional protocol modules, which this module is not compiled
+ * against.
+ */
 final class OptionalField {
     private final Field field;
 
-    /** The field of this name in the class or one of its superclasses. */
+    /** Finds the field with the given name in the class or one of its superclasses. */
     OptionalField(Class<?> type, String name) {
         field = find(type, name);
         field.setAccessible(true);
@@ -25,7 +28,7 @@ final class OptionalField {
         }
     }
 
-    /** Looks the field up and reads it; too slow to be called for every message. */
+    /** Looks up the field and reads it. Too slow to be called for every message. */
     static @Nullable Object read(@Nullable Object owner, String name) {
         return owner == null ? null : new OptionalField(owner.getClass(), name).get(owner);
     }

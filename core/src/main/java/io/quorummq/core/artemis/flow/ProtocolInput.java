@@ -5,8 +5,9 @@ import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.core.server.ServerSession;
 
 /**
- * What flow control needs to know about the protocol of one connection: where Artemis keeps the data that it has received, and whether
- * a producer would learn of a rejection. Unless stated otherwise, methods are called on the connection's event loop.
+ * The protocol-specific view of a connection that flow control needs: where Artemis buffers the received data, and
+ * whether a producer would be notified of a rejection. Unless stated otherwise, methods are called on the connection's
+ * event loop.
  */
 interface ProtocolInput {
     /** Core and AMQP clients split messages into frames that are smaller than this. */
@@ -15,25 +16,25 @@ interface ProtocolInput {
     /** Called before these bytes are decoded. */
     default void received(int bytes) {}
 
-    /** Whether all complete messages have been routed. */
+    /** Returns whether all complete messages have been routed. */
     boolean isIdle();
 
-    /** The bytes of frames or messages that are not yet complete. */
+    /** Returns the number of bytes in incomplete frames or messages. */
     long partialBytes();
 
-    /** Keeps the connection from timing out while the broker does not read its heartbeats. */
+    /** Prevents the connection from timing out while the broker is not reading its heartbeats. */
     default void keepAlive() {}
 
-    /** False while Artemis itself has paused the connection. */
+    /** Returns false while Artemis itself has paused the connection. */
     default boolean allowsReading() {
         return true;
     }
 
     /**
-     * Whether this message can be rejected without losing it silently and without disconnecting consumers. Called on the thread that
-     * routes the message.
+     * Returns whether this message can be rejected without losing it silently and without disconnecting consumers.
+     * Called on the thread that routes the message.
      *
-     * @param isTransacted whether the producer will learn of the rejection when it commits
+     * @param isTransacted whether the producer will be notified of the rejection when it commits
      */
     boolean canReject(ServerSession session, Message message, boolean isTransacted);
 }

@@ -16,17 +16,17 @@ import org.slf4j.LoggerFactory;
  *
  * <ul>
  *   <li>while it has unrouted messages and the {@link IncomingMemory} is full,
- *   <li>while it is in the middle of a large frame for which there is no room, and
+ *   <li>while it is in the middle of a large frame for which there is no memory, and
  *   <li>after each read while the memory alarm throttles it.
  * </ul>
  *
- * <p>The bytes read count as unrouted until the executors of the connection are found idle. This overestimates them, but costs
- * nothing per message and cannot leak when a message is dropped. All state belongs to the connection's event loop.
+ * <p>The bytes read count as unrouted until the connection's executors are idle. This overestimates them, but has no
+ * per-message cost and cannot leak when a message is dropped. All state is confined to the connection's event loop.
  */
 final class ReadThrottle extends ChannelDuplexHandler {
     private static final Logger LOG = LoggerFactory.getLogger(ReadThrottle.class);
 
-    /** Smaller changes are not added to the shared total while there is room. */
+    /** The minimum increase that is added to the shared total. */
     private static final int COUNTED_BYTES_MIN = 16 << 10;
 
     private static final Duration CHECK_INTERVAL_MIN = Duration.ofMillis(1);
@@ -36,7 +36,7 @@ final class ReadThrottle extends ChannelDuplexHandler {
     /** A connection stays throttled for this long after its last message. */
     private static final Duration ALARM_DURATION = Duration.ofSeconds(1);
 
-    /** How long a connection may send nothing while it is the only one that may read a large frame. */
+    /** How long a connection may stay idle while it is the only one allowed to read a large frame. */
     private static final Duration STALL_MAX = Duration.ofSeconds(10);
 
     private final Channel channel;
@@ -53,7 +53,7 @@ final class ReadThrottle extends ChannelDuplexHandler {
     private boolean isInAlarmPause;
     private boolean isPaused;
 
-    /** Identifies the scheduled check; earlier ones that are still scheduled do nothing. */
+    /** The number of the latest scheduled check. Earlier checks that are still scheduled do nothing. */
     private long checkNumber;
 
     private boolean isCheckScheduled;
@@ -85,7 +85,7 @@ final class ReadThrottle extends ChannelDuplexHandler {
         if (input.isIdle()) {
             unroutedBytes = 0;
         }
-        // a frame that this read completes is unrouted as a whole
+        // If this read completes a frame, the whole frame counts as unrouted.
         unroutedBytes = Math.max(unroutedBytes, countedFrameBytes) + bytes;
         input.received(bytes);
         context.fireChannelRead(data);
@@ -99,7 +99,10 @@ final class ReadThrottle extends ChannelDuplexHandler {
         update();
     }
 
-    /** Artemis, read coalescing and Netty's decoders also switch reading on, which must not end a pause. */
+    /**
+     * Suppresses reads while paused. Artemis, read coalescing and Netty's decoders also enable reading, which must not
+     * end a pause.
+     */
     @Override
     public void read(ChannelHandlerContext context) {
         if (isPaused) {
@@ -218,7 +221,7 @@ final class ReadThrottle extends ChannelDuplexHandler {
     private void close(String reason) {
         if (channel.isActive()) {
             LOG.warn("Closing the connection from {}: {}.", channel.remoteAddress(), reason);
-            // past the TLS handler, whose orderly close would wait for the client
+            // Bypass the TLS handler, whose orderly close would wait for the client.
             var unused = channel.pipeline().context(this).close();
         }
     }

@@ -15,7 +15,7 @@ final class SessionExecutors {
 
     private final List<ProcessorBase<?>> busy = new ArrayList<>(1);
 
-    /** Remembers an executor that is given a message, until it is found idle. */
+    /** Tracks an executor that has been given a message, until it becomes idle. */
     void add(@Nullable Object executor) {
         if (executor instanceof ProcessorBase<?> processor && !busy.contains(processor)) {
             busy.add(processor);
@@ -27,7 +27,10 @@ final class SessionExecutors {
         return busy.isEmpty();
     }
 
-    /** An executor that has tasks but still waits for a thread is not running, so its state alone does not tell. */
+    /**
+     * Returns whether an executor is idle. Its state alone is not enough, because an executor that has tasks but is
+     * still waiting for a thread is not in the running state.
+     */
     static boolean isIdle(@Nullable Object executor) {
         return !(executor instanceof ProcessorBase<?> processor)
                 || (((Queue<?>) TASKS.get(processor)).isEmpty() && processor.status() != ProcessorBase.STATE_RUNNING);

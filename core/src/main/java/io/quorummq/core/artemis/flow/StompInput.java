@@ -17,7 +17,7 @@ record StompInput(StompConnection connection) implements ProtocolInput {
         return connection.getFrameHandler().getDecoder().data;
     }
 
-    /** A rejection is an ERROR frame, which ends the connection. */
+    /** Allows a rejection only if the session has no consumers, because the ERROR frame closes the connection. */
     @Override
     public boolean canReject(ServerSession session, Message message, boolean isTransacted) {
         return session.getConsumerCount() == 0;

@@ -18,11 +18,14 @@ import org.apache.activemq.artemis.core.transaction.TransactionOperationAbstract
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps messages of one queue back until their time on the cluster's clock. The end of a lease, of a delay and of a redelivery delay
- * are the same to it.
+ * Hides the messages of one queue until they become visible according to the cluster clock. Leases, delivery delays and
+ * redelivery delays are all handled in the same way.
  */
 public final class Gate {
-    /** Beside the message, as measured: the lease, its places in the table, and what a page keeps of a message that was read. */
+    /**
+     * The measured memory overhead of a hidden message: the lease and its table entries and, for a paged message, what
+     * its page retains after it is read.
+     */
     private static final long LEASE_BYTES = 362;
 
     private static final long PAGED_LEASE_BYTES = 1200;
@@ -34,10 +37,14 @@ public final class Gate {
     private final InstantSource clock;
     private final Alarm alarm;
 
-    /** Messages that are being acknowledged though the queue has not read them; null until the first. */
+    /** The ids of paged messages that are being acknowledged before the queue has read them. Null until first used. */
     private volatile @Nullable Set<Long> takenUnread;
 
-    /** @param alarm has the queue look for messages that may be seen */
+    /**
+     * Creates the gate of a queue.
+     *
+     * @param alarm wakes the queue to release messages that have become visible
+     */
     public Gate(
             Queue queue,
             VisibilityTable<MessageReference> table,
@@ -53,29 +60,35 @@ public final class Gate {
         this.alarm = alarm;
     }
 
-    /** What is kept back, and what is remembered of messages that were handed out before. */
+    /** Returns the table of hidden messages and of the receive state of previously delivered messages. */
     public VisibilityTable<MessageReference> table() {
         return table;
     }
 
-    /** What a message takes of the heap while it is kept back. */
+    /** Returns the heap memory that a message uses while it is hidden. */
     public static long bytes(MessageReference ref) {
         return ref.getMessageMemoryEstimate() + (ref.isPaged() ? PAGED_LEASE_BYTES : LEASE_BYTES);
     }
 
-    /** The cluster's time, in milliseconds. */
+    /** Returns the cluster time in milliseconds. */
     public long now() {
         return clock.millis();
     }
 
-    /** Whether the message was consumed already, but is read once more, from a page that is gone or past who took it there. */
+    /**
+     * Returns whether a paged message that is being read was already consumed, either because its page has been deleted
+     * or because it was acknowledged directly on its page.
+     */
     public boolean isDeleted(MessageReference ref) {
         return ref instanceof PagedReference paged
                 && queue.getPagingStore() instanceof EnginePagingStore pages
                 && (pages.isDeleted(paged) || wasTakenUnread(paged));
     }
 
-    /** The queue's reader sets aside what it met before its commit, and brings that later without another look at the page. */
+    /**
+     * Returns whether the message was acknowledged directly on its page. The queue's page reader defers messages that
+     * it encounters before their commit, and later returns them without checking the page again.
+     */
     private boolean wasTakenUnread(PagedReference ref) {
         var taken = takenUnread;
         return taken != null
@@ -83,7 +96,10 @@ public final class Gate {
                         || queue.getPageSubscription().isAcked(ref.getPagedMessage()));
     }
 
-    /** The transaction has acknowledged these messages where they lie on their pages; on the thread that reads those. */
+    /**
+     * Records that the transaction has acknowledged these messages directly on their pages. Must be called on the
+     * thread that reads the pages.
+     */
     public void takeUnread(Transaction tx, List<Long> ids) {
         Set<Long> taken = Objects.requireNonNullElseGet(takenUnread, ConcurrentHashMap::newKeySet);
         taken.addAll(ids);
@@ -97,8 +113,9 @@ public final class Gate {
     }
 
     /**
-     * Keeps back what comes off its page before it is stored for good: until then it could still vanish, and nobody may see it. Then
-     * it takes the way of all others once more: those that were read before it may not have reached the end of that way.
+     * Hides a message that was read from its page before it was committed, because it could still be rolled back. After
+     * the commit it is added to the queue again through the normal path, because messages that were read before it may
+     * still be on that path.
      */
     public boolean hideUntilCommitted(MessageReference ref) {
         return ref instanceof PagedReference paged
@@ -106,12 +123,15 @@ public final class Gate {
                 && pages.runWhenCommitted(paged, () -> queue.addTail(ref, false));
     }
 
-    /** Keeps the message back if its time is still to come; then it belongs into none of the queue's own lists. */
+    /**
+     * Hides the message if it is not visible yet, and returns whether it did. A hidden message must not be put into any
+     * of the queue's own lists.
+     */
     public boolean hide(MessageReference ref) {
         return hide(ref, now());
     }
 
-    /** The same as if it were that time. */
+    /** Hides the message if it is not visible at the given time, and returns whether it did. */
     public boolean hide(MessageReference ref, long now) {
         var scheduledAt = ref.getScheduledDeliveryTime();
         if (scheduledAt == 0 && table.isEmpty()) {
@@ -132,7 +152,7 @@ public final class Gate {
         return false;
     }
 
-    /** The same with a message that somebody gives back. */
+    /** Hides a message that a consumer has released if it is not visible yet, and returns whether it did. */
     public boolean hideAgain(MessageReference ref) {
         if (ref.isAlreadyAcked() || !hide(ref)) {
             return false;
@@ -142,8 +162,8 @@ public final class Gate {
     }
 
     /**
-     * Keeps back a message that was handed out too often before, and whose last lease ended while it lay on its page or the
-     * engine was down: else a JMS or AMQP consumer would get it once more.
+     * Hides a message that has reached its maximum receive count and whose last lease expired while it was paged or the
+     * engine was down. Otherwise a JMS or AMQP consumer would receive it again.
      */
     public boolean holdIfItLeaves(MessageReference ref) {
         var id = ref.getMessageID();
@@ -158,7 +178,7 @@ public final class Gate {
         return true;
     }
 
-    /** Whether a consumer could get the message now, be it in memory or still on its page. */
+    /** Returns whether a consumer could receive the message now, whether it is in memory or still on its page. */
     public boolean isOpenFor(MessageReference ref) {
         var now = now();
         return ref.getScheduledDeliveryTime() <= now && !table.hides(ref.getMessageID(), now) && isCommitted(ref);
@@ -170,7 +190,7 @@ public final class Gate {
                 || pages.isCommitted(paged);
     }
 
-    /** Has the queue look again for what may be seen from now on, or has to leave. */
+    /** Schedules the queue's wake-up for the next time that a message becomes visible or must be removed. */
     public void ring() {
         alarm.set(table.nextDue());
     }

@@ -12,9 +12,12 @@ import java.util.stream.LongStream;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.Queue;
 
-/** The messages of one queue that are in none of its lists: they wait behind its gate, or in a bucket until they are due. */
+/**
+ * The messages of one queue that are not in any of its lists, because they are hidden by its gate or are delayed in a
+ * bucket.
+ */
 public final class HiddenMessages implements Later {
-    /** How many delayed messages an administrator gets to see at once. */
+    /** The maximum number of delayed messages listed for an administrator. */
     private static final int LISTED_MAX = 1000;
 
     private final Queue queue;
@@ -28,23 +31,23 @@ public final class HiddenMessages implements Later {
         this.delays = delays;
     }
 
-    /** How many there are; those that lie on a page of the queue count there. */
+    /** Returns the number of hidden messages, excluding those that are already counted on the queue's pages. */
     public long count() {
         return table.unpaged() + delays.count(queue.getID());
     }
 
-    /** How many wait for their time, and nobody has them. */
+    /** Returns the number of delayed messages, which excludes leased ones. */
     public long delayed() {
         return table.delayed() + delays.count(queue.getID());
     }
 
-    /** When the next of those may be seen; about. */
+    /** Returns approximately when the next delayed message becomes visible. */
     public OptionalLong nextDelayed() {
         return LongStream.concat(table.nextDelayed().stream(), delays.firstDue(queue.getID()).stream())
                 .min();
     }
 
-    /** The first of those; reads buckets. */
+    /** Returns the first delayed messages. This reads buckets. */
     public List<MessageReference> firstDelayed() {
         var messages = new ArrayList<>(table.firstDelayed(LISTED_MAX));
         messages.addAll(delays.list(queue, LISTED_MAX - messages.size()).join());
@@ -52,8 +55,8 @@ public final class HiddenMessages implements Later {
     }
 
     /**
-     * Has a message wait in a bucket that is due much later, and came off the journal or a page: an engine without buckets, of which
-     * this one has taken over, has stored it.
+     * Schedules a move to buckets if a message loaded from the journal or a page is due much later. Such messages were
+     * stored by a version without buckets.
      */
     public void loaded(MessageReference ref) {
         if (ref.getScheduledDeliveryTime() > delays.nearUntil()
@@ -65,7 +68,8 @@ public final class HiddenMessages implements Later {
 
     @Override
     public List<MessageReference> take(int most) {
-        isAsked.set(false); // before the look: what comes after it asks again
+        // Reset the flag before taking messages, so that any message added later triggers another move.
+        isAsked.set(false);
         return table.takeLater(delays.nearUntil(), MessageReference::isDurable, most);
     }
 
@@ -75,7 +79,7 @@ public final class HiddenMessages implements Later {
         table.hide(ref, ref.getMessageID(), ref.isPaged(), Gate.bytes(ref), due, 0);
     }
 
-    /** Deletes the message of this id if it waits in a bucket, under this id or the one that it had first. */
+    /** Deletes the message with the given current or original id if it is in a bucket. */
     public boolean deleteInBucket(long id) throws Exception {
         return delays.delete(queue, (message, firstId) -> firstId == id || message.getMessageID() == id, 1)
                         .get()

@@ -11,9 +11,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The places that delayed messages took when they were due, in Artemis' own records: a queue is loaded in the order in which its
- * messages were added to it. Nobody waits for these records. One that a crash takes along was followed by nothing that is
- * durable, and so its message is loaded into the same place.
+ * Persists the queue position that a delayed message takes when it becomes due. It uses Artemis' own journal records,
+ * relying on a queue being loaded in the order in which its messages were added.
+ *
+ * <p>Nothing waits for these records. If a crash loses one, nothing durable was written after it, so its message is
+ * loaded into the same position.
  */
 public final class PlaceJournal {
     private static final Logger LOG = LoggerFactory.getLogger(PlaceJournal.class);
@@ -26,8 +28,8 @@ public final class PlaceJournal {
         this.storage = storage;
     }
 
-    /** These messages are behind all others now, in this order. */
-    @SuppressWarnings("try") // the lock is only held
+    /** Records that these messages are now at the end of the queue, in this order. */
+    @SuppressWarnings("try") // The lock is held but not otherwise referenced.
     public void storeLast(List<MessageReference> messages) throws Exception {
         var stored = messages.stream().filter(this::isStored).toList();
         if (stored.isEmpty()) {
@@ -42,11 +44,11 @@ public final class PlaceJournal {
             storage.getMessageJournal().appendCommitRecord(removedAndAdded, false);
         }
         for (var ref : stored) {
-            storeDue(ref); // compaction moves the record of a delay behind those above
+            storeDue(ref); // Compaction moves the scheduled delivery record after the records written above.
         }
     }
 
-    /** The message came when its time had passed: it has its place. */
+    /** Records that a message was already due when it arrived, so it keeps its position. */
     void arrivedLate(MessageReference ref) {
         try {
             storeDue(ref);
@@ -60,8 +62,8 @@ public final class PlaceJournal {
         }
     }
 
-    /** The message waits no longer. */
-    @SuppressWarnings("try") // the lock is only held
+    /** Clears the stored delivery time of a message that is no longer delayed. */
+    @SuppressWarnings("try") // The lock is held but not otherwise referenced.
     private void storeDue(MessageReference ref) throws Exception {
         if (!isStored(ref)) {
             return;

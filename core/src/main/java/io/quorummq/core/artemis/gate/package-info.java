@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** What keeps the messages of a queue back until their time. */
+/** Hides the messages of a queue until they become visible. */
 @NullMarked
 package io.quorummq.core.artemis.gate;
 

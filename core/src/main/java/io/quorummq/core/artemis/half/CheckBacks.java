@@ -13,14 +13,20 @@ import java.util.TreeSet;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
-/** When the undecided messages of a queue are asked about next, and when they are given up. Not thread-safe. */
+/**
+ * Schedules the check-backs for the undecided half messages of a queue, and determines when they are abandoned. A
+ * check-back asks the producer whether to commit or roll back. Not thread-safe.
+ */
 final class CheckBacks {
-    /** Pauses double up to this. */
+    /** The upper limit for the interval between check-backs, which doubles each time. */
     private static final long PAUSE_MILLIS_MAX = Duration.ofMinutes(5).toMillis();
 
     private static final int DOUBLINGS_MAX = 16;
 
-    /** A question that nobody fetches does not count; it waits as long as CMQ keeps a message. */
+    /**
+     * How long a check-back waits to be fetched, which is CMQ's default message retention. A check-back that is never
+     * fetched does not count as an attempt.
+     */
     private static final long UNHEARD_MILLIS_MAX =
             QueueAttributes.DEFAULT.retention().toMillis();
 
@@ -51,7 +57,7 @@ final class CheckBacks {
                 half.sender.listener(), (same, own) -> own.remove(half) && own.isEmpty() ? null : own);
     }
 
-    /** The questions so far count no more. */
+    /** Resets the number of check-backs made for the message. */
     void forgive(HalfMessage half) {
         remove(half);
         half.queries = 0;
@@ -62,7 +68,7 @@ final class CheckBacks {
         return List.copyOf(byListener.keySet());
     }
 
-    /** Those that are due count as asked from now on. */
+    /** Returns the listener's messages that are due for a check-back, and counts that check-back as made. */
     List<HalfMessage> ask(HalfMessage.Sender listener, int max, long now) {
         var due = until(now, byListener.getOrDefault(listener, Collections.emptyNavigableSet()))
                 .limit(max)

@@ -29,12 +29,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Loads the half messages of all queues, and has them asked about. */
+/** Loads the half messages of all queues and runs their check-backs. */
 public final class HalfEngine implements EnginePart, ActiveMQServerQueuePlugin {
     private static final Logger LOG = LoggerFactory.getLogger(HalfEngine.class);
     private static final long LOOK_MILLIS = 250;
 
-    /** Half messages may take one eighth of the heap. */
+    /** Half messages may use one eighth of the heap. */
     private static final int HEAP_DIVISOR = 8;
 
     private final ActiveMQServer server;
@@ -49,7 +49,12 @@ public final class HalfEngine implements EnginePart, ActiveMQServerQueuePlugin {
     private volatile boolean isClosed;
     private @Nullable ScheduledFuture<?> next;
 
-    /** @param managers whether the credential of an id may decide the half messages of others */
+    /**
+     * Creates the engine part.
+     *
+     * @param managers whether the credential with a given id may commit or roll back the half messages of other
+     *     producers
+     */
     public HalfEngine(
             ActiveMQServer server,
             EngineContext context,
@@ -68,12 +73,12 @@ public final class HalfEngine implements EnginePart, ActiveMQServerQueuePlugin {
                 this::queueOf);
     }
 
-    /** As CMQ callers use them. */
+    /** Returns the interface through which CMQ callers use the queue's half messages. */
     public HalfMessages of(GateQueue queue) {
         return queueOf(queue);
     }
 
-    /** As the senders of other protocols do. */
+    /** Returns the handler for half messages from producers of other protocols. */
     public JmsHalves jms() {
         return jms;
     }
@@ -122,7 +127,7 @@ public final class HalfEngine implements EnginePart, ActiveMQServerQueuePlugin {
         lookRegularly();
     }
 
-    /** Not before somebody uses half messages. */
+    /** Starts the periodic check-backs, but only once half messages are in use. */
     private synchronized void lookRegularly() {
         if (isServing && next == null && !queues.isEmpty()) {
             next = server.getScheduledPool()

@@ -10,8 +10,11 @@ import org.apache.activemq.artemis.core.persistence.StorageManager;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.spi.core.protocol.MessagePersister;
 
-/** Half messages in the message journal: one record each, with an update for each question. Written in the context of the calling thread. */
-@SuppressWarnings("try") // locks are only held
+/**
+ * Stores half messages in the message journal, with one record per message and one update per check-back. Writes use
+ * the operation context of the calling thread.
+ */
+@SuppressWarnings("try") // The locks are held but not otherwise referenced.
 record HalfJournal(StorageManager storage) {
     static final byte MESSAGE = 103;
     static final byte ASKED = 104;
@@ -24,7 +27,7 @@ record HalfJournal(StorageManager storage) {
     Message decode(HalfMessage half) {
         var message = MessagePersister.getInstance()
                 .decode(ActiveMQBuffers.wrappedBuffer(half.encoded.clone()), null, null, storage);
-        // has AMQP read its sections now: else that would undo what is set meanwhile
+        // Force an AMQP message to parse its sections now. Parsing later would undo changes made in the meantime.
         message.getScheduledDeliveryTime();
         return message;
     }

@@ -6,7 +6,7 @@ import io.quorummq.core.tenant.TenantName;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Bounds the heap that half messages take: all together, and each tenant's, so that one cannot take it from the others. */
+/** Limits the heap used by half messages, both in total and per tenant, so that one tenant cannot starve the others. */
 final class HalfMemory {
     private static final int TENANTS_TO_FILL = 4;
 
@@ -18,7 +18,7 @@ final class HalfMemory {
         this.bytesMax = bytesMax;
     }
 
-    /** Refuses with 6070/10690. */
+    /** Rejects the request with error 6070/10690 if the total or the tenant's limit is reached. */
     synchronized void requireRoom(TenantName tenant) {
         var own = byTenant.getOrDefault(tenant, 0L);
         if (bytes >= bytesMax || own >= bytesMax / TENANTS_TO_FILL) {

@@ -4,9 +4,12 @@ package io.quorummq.core.artemis.half;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** A message that waits for its sender's decision. Its place in the schedule changes under the lock of its {@link HalfQueue}. */
+/**
+ * A message that is waiting for its producer to commit or roll it back. Its check-back schedule is guarded by the lock
+ * of its {@link HalfQueue}.
+ */
 final class HalfMessage {
-    /** The least that one counts for in memory. */
+    /** The fixed memory overhead charged for each half message. */
     private static final int OWN_BYTES = 512;
 
     final long id;
@@ -14,39 +17,46 @@ final class HalfMessage {
     final Sender sender;
     final long intervalMillis;
 
-    /** Counts from the commit. */
+    /** The delivery delay, measured from the commit. */
     final long delayMillis;
 
     final byte[] encoded;
     long nextQuery;
     int queries;
 
-    /** Completes with whether it was committed, once that is durable; null while it is undecided. */
+    /**
+     * Completes with whether the message was committed, once the decision is durable. Null while the message is
+     * undecided.
+     */
     @Nullable
     CompletableFuture<Boolean> decision;
 
     /**
-     * Who is asked.
+     * The producer of a half message, which receives its check-backs.
      *
-     * @param replyTo the queue where a JMS or AMQP sender is asked; empty for a CMQ caller, who fetches its questions
-     * @param key what such a sender knows the message by
+     * @param replyTo the queue that check-backs for a JMS or AMQP producer are sent to; empty for a CMQ caller,
+     *     which polls for them
+     * @param key the id by which a JMS or AMQP producer identifies the message
      */
     record Sender(String account, String replyTo, String key) {
         static Sender ofCmq(String account) {
             return new Sender(account, "", "");
         }
 
-        /** Whether this credential counts as the sender. Any does for a message that was stored without an owner. */
+        /**
+         * Returns whether the credential counts as the producer. Every credential does for a message that was stored
+         * without an owner.
+         */
         boolean is(String other) {
             return account.isEmpty() || account.equals(other);
         }
 
-        /** The same for all messages whose questions go the same way. */
+        /** Returns a key that is equal for all messages whose check-backs go to the same destination. */
         Sender listener() {
             return new Sender(account, replyTo, "");
         }
 
-        /** The same for all that mean this message. */
+        /** Returns a key that is equal for all requests that refer to this message. */
         Sender name() {
             return new Sender(account, "", key);
         }

@@ -44,7 +44,10 @@ import org.apache.activemq.artemis.core.transaction.impl.TransactionImpl;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The half messages of one queue. A commit stores the message and deletes the record in one transaction, so that it happens once. */
+/**
+ * The half messages of one queue. A commit enqueues the message and deletes its record in one transaction, so that it
+ * takes effect exactly once.
+ */
 final class HalfQueue implements HalfMessages {
     private static final Logger LOG = LoggerFactory.getLogger(HalfQueue.class);
     private static final int AT_A_LOOK_MAX = 1000;
@@ -58,7 +61,7 @@ final class HalfQueue implements HalfMessages {
     private final HalfJournal journal;
     private final CheckBacks checkBacks = new CheckBacks(() -> attribute(Attribute.MAX_QUERY_COUNT));
 
-    /** Also those whose decision is not durable yet. */
+    /** The half messages by id, including those whose decision is not durable yet. */
     private final Map<Long, HalfMessage> byId = new ConcurrentHashMap<>();
 
     private final Map<HalfMessage.Sender, HalfMessage> byName = new ConcurrentHashMap<>();
@@ -112,7 +115,10 @@ final class HalfQueue implements HalfMessages {
         return store(halves);
     }
 
-    /** Of a sender that names its messages: one that it sends again while the first is undecided is stored once. */
+    /**
+     * Stores a half message that is identified by a key from its producer. A retry while the first is undecided does
+     * not store it again.
+     */
     synchronized CompletableFuture<?> prepare(Message message, HalfMessage.Sender sender) {
         var first = byName.get(sender.name());
         if (first != null && first.decision == null) {
@@ -141,7 +147,7 @@ final class HalfQueue implements HalfMessages {
         return stored;
     }
 
-    /** One that is in the journal. */
+    /** Tracks a half message that has been written to the journal. */
     synchronized void add(HalfMessage half) {
         byId.put(half.id, half);
         if (!half.sender.key().isEmpty()) {
@@ -169,7 +175,10 @@ final class HalfQueue implements HalfMessages {
         });
     }
 
-    /** Refuses by throwing alone: a sender of JMS hears nothing else. */
+    /**
+     * Commits or rolls back a half message by its key. Errors are always thrown, because a JMS producer would not see a
+     * failed future.
+     */
     synchronized CompletableFuture<?> confirm(HalfMessage.Sender name, boolean commits) {
         var half = byName.get(name);
         if (half == null) {
@@ -191,7 +200,8 @@ final class HalfQueue implements HalfMessages {
         try {
             return storeDecision(half, commits);
         } catch (CmqException refused) {
-            // its sender has answered, and that of TCP hears no refusal: it must not be rolled back for its silence
+            // The producer did respond, and a TCP producer never sees the error, so the message must not be rolled back
+            // for lack of a response.
             checkBacks.forgive(half);
             Unattended.logFailure(
                     write(half, tx -> journal.asked(tx, half)), "check-back reset for half message " + half.id);
@@ -273,7 +283,7 @@ final class HalfQueue implements HalfMessages {
             return;
         }
         poll.isServed = true;
-        // answered off this lock: the caller may go on to another queue
+        // Complete the poll outside this lock, because the caller may go on to use another queue.
         var counted = CompletableFuture.completedFuture(due)
                 .thenCompose(this::countAsked)
                 .whenCompleteAsync((asked, failure) -> {}, queue.getExecutor());
@@ -297,7 +307,7 @@ final class HalfQueue implements HalfMessages {
         });
     }
 
-    /** Asks what is due, and rolls back what nobody answers for. */
+    /** Sends the check-backs that are due, and rolls back the messages whose producers never responded. */
     synchronized void look() {
         polls.all().forEach(this::serve);
         for (var listener : checkBacks.listeners()) {
@@ -319,7 +329,9 @@ final class HalfQueue implements HalfMessages {
         }
     }
 
-    /** A question that would not reach the sender must not count. */
+    /**
+     * Returns whether a check-back sent to this queue would reach the producer. One that would not must not be counted.
+     */
     private boolean hears(Queue replies, HalfMessage.Sender sender) {
         var pages = replies.getPagingStore();
         var isFull = pages != null
@@ -334,7 +346,10 @@ final class HalfQueue implements HalfMessages {
                 && !server.getPagingManager().isDiskFull();
     }
 
-    /** A consumer without a session, such as a bridge, was set up by the operator to pass the questions on. */
+    /**
+     * Returns whether the consumer belongs to the producer. A consumer without a session, such as a bridge, is assumed
+     * to have been set up by the operator to forward check-backs.
+     */
     private boolean deliversTo(Consumer consumer, HalfMessage.Sender sender) {
         if (!(consumer instanceof ServerConsumer ofClient)) {
             return true;
@@ -368,12 +383,12 @@ final class HalfQueue implements HalfMessages {
         Unattended.logFailure(decide(half, false), "rollback of half message " + half.id);
     }
 
-    /** The queue is gone. */
+    /** Rolls back all undecided messages because the queue was deleted. */
     synchronized void delete() {
         byId.values().stream().filter(half -> half.decision == null).toList().forEach(this::rollBack);
     }
 
-    /** Those who wait for questions get none from here. */
+    /** Fails all pending and future polls for check-backs. */
     void endPolls(RuntimeException reason) {
         polls.end(reason);
     }
@@ -383,7 +398,7 @@ final class HalfQueue implements HalfMessages {
         return byId.size();
     }
 
-    /** All or nothing; completes with the result when that is durable. */
+    /** Performs the writes in one transaction. The future completes with the result when they are durable. */
     private <T> CompletableFuture<T> write(T result, Write write) {
         try (var operation = new Operation(server)) {
             var tx = new TransactionImpl(server.getStorageManager());

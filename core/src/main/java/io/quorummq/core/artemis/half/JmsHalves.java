@@ -18,14 +18,17 @@ import org.apache.activemq.artemis.core.security.CheckType;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.ServerSession;
 
-/** Half messages by two properties, for senders of JMS and AMQP; they are asked at the queue that they name for replies. */
+/**
+ * Implements half messages for JMS and AMQP producers through two message properties. Check-backs are sent to the
+ * message's reply-to queue.
+ */
 public final class JmsHalves {
     static final String ID = "CMQ_TRANSACTION_ID";
     private static final String STEP = "CMQ_TRANSACTION";
     private static final String QUEUE = "CMQ_QUEUE";
     private static final int ID_LENGTH_MAX = 256;
 
-    /** How core and OpenWire clients say that they mean a queue. */
+    /** Matches the prefix with which core and OpenWire clients mark a destination as a queue. */
     private static final Pattern SCHEME = Pattern.compile("^(temp-)?queue://");
 
     private final ActiveMQServer server;
@@ -40,7 +43,10 @@ public final class JmsHalves {
         this.queues = queues;
     }
 
-    /** The queue is asked first: AMQP's properties would be decoded for every message. */
+    /**
+     * Returns whether the message is a prepare, commit or rollback request. The queue's attribute is checked first, to
+     * avoid decoding the properties of every AMQP message.
+     */
     public static boolean isStep(GateQueue queue, Message message) {
         var record = queue.rules().record();
         return record.isPresent()
@@ -48,7 +54,7 @@ public final class JmsHalves {
                 && message.containsProperty(STEP);
     }
 
-    /** Prepares, commits or rolls back; the session's answer waits until that is durable. */
+    /** Prepares, commits or rolls back a half message. The session's response is held until the result is durable. */
     public void perform(ServerSession session, GateQueue queue, Message message, boolean isInTransaction)
             throws Exception {
         server.getSecurityStore().check(queue.getAddress(), CheckType.SEND, session);
@@ -82,7 +88,7 @@ public final class JmsHalves {
         if (!message.isDurable()) {
             DurableForm.give(message);
         }
-        // a receiver that sends it on must not prepare it again
+        // Remove the property, so that a consumer that forwards the message does not prepare it again.
         message.removeProperty(STEP);
         message.reencode();
         return queues.apply(queue).prepare(message, new HalfMessage.Sender(name.account(), replyTo, name.key()));

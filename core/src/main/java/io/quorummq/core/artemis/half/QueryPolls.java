@@ -10,19 +10,22 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** The CMQ callers that wait for their questions at one queue. None outlives the queue or the leadership. */
+/**
+ * The pending requests of CMQ callers that are polling one queue for check-backs. They fail when the queue is deleted
+ * or leadership is lost.
+ */
 final class QueryPolls {
     private final Set<Poll> unanswered = ConcurrentHashMap.newKeySet();
     private volatile @Nullable RuntimeException ended;
 
-    /** One call. Its flag changes under the lock of its {@link HalfQueue}. */
+    /** One poll request. Its flag is guarded by the lock of its {@link HalfQueue}. */
     static final class Poll {
         final HalfMessage.Sender listener;
         final int max;
         final CompletableFuture<List<Query>> answer = new CompletableFuture<>();
         private final long endNanos;
 
-        /** Its questions are chosen, and are being stored. */
+        /** Whether its check-backs have been selected and are being stored. */
         boolean isServed;
 
         private Poll(HalfMessage.Sender listener, int max, Duration wait) {
@@ -51,7 +54,7 @@ final class QueryPolls {
         return List.copyOf(unanswered);
     }
 
-    /** Also those that begin later. */
+    /** Fails all pending polls, as well as any that start later. */
     void end(RuntimeException reason) {
         ended = reason;
         all().forEach(poll -> poll.answer.completeExceptionally(reason));

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** Half messages: stored, but in no queue before their sender commits them. */
+/** Half messages, which are stored but not added to a queue until their producer commits them. */
 @NullMarked
 package io.quorummq.core.artemis.half;
 

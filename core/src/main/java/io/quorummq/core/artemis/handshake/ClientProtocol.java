@@ -26,7 +26,11 @@ enum ClientProtocol {
         this.subprotocol = Pattern.compile(subprotocol);
     }
 
-    /** @param firstBytes as ISO 8859-1 */
+    /**
+     * Identifies the protocol of a connection from its first bytes.
+     *
+     * @param firstBytes the bytes, decoded as ISO 8859-1
+     */
     static Optional<ClientProtocol> ofHeader(String firstBytes) {
         return Arrays.stream(values())
                 .filter(protocol -> protocol.header.matcher(firstBytes).lookingAt())
@@ -40,7 +44,10 @@ enum ClientProtocol {
                 .findFirst();
     }
 
-    /** What tells a client of this protocol that it is rejected, as ISO 8859-1; empty if the protocol has no way to say so. */
+    /**
+     * Returns the response that tells a client of this protocol that it is rejected, as ISO 8859-1, or an empty string
+     * if the protocol has none.
+     */
     String rejection() {
         return switch (this) {
             case STOMP -> "ERROR\nmessage:STOMP is not enabled on this port\n\n\0";

@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Disconnects clients whose protocol an acceptor does not serve, and logs how to enable it. Artemis would take them for core clients
- * and wait, or for AMQP clients without a user name.
+ * Disconnects clients whose protocol an acceptor does not serve, and logs how to enable it. Artemis would mistake them
+ * for core clients and wait, or for AMQP clients without a user name.
  */
 public final class DisabledProtocols {
     private static final Logger LOG = LoggerFactory.getLogger(DisabledProtocols.class);
@@ -24,14 +24,18 @@ public final class DisabledProtocols {
     private final InstantSource clock;
     private final Map<ClientProtocol, Long> nextWarningMillis = new EnumMap<>(ClientProtocol.class);
 
-    /** @param enabled the protocols of the acceptor */
+    /**
+     * Creates the check for one acceptor.
+     *
+     * @param enabled the protocols that the acceptor serves
+     */
     public DisabledProtocols(String acceptor, Set<String> enabled, InstantSource clock) {
         this.acceptor = acceptor;
         this.enabled = Set.copyOf(enabled);
         this.clock = clock;
     }
 
-    /** A handler for one new connection, to be added before the one that selects its protocol. */
+    /** Returns a handler for one new connection. It must be added before the handler that selects the protocol. */
     public ChannelHandler newHandler() {
         return new ProtocolCheck(this);
     }

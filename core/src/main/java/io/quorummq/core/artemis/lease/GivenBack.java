@@ -10,8 +10,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The records of one roll-back whose answer does not wait for them: Artemis rolls back AMQP transactions when all that they
- * stored is durable, and answers right after. So the thread that rolls back waits, once for all messages.
+ * Tracks the journal writes of one rollback whose response would not otherwise wait for them. Artemis rolls back an
+ * AMQP transaction once all of its earlier writes are durable, and responds immediately afterward. The thread that
+ * rolls back therefore waits itself, once for all messages.
  */
 public final class GivenBack implements IOCompletion {
     private static final Logger LOG = LoggerFactory.getLogger(GivenBack.class);
@@ -19,13 +20,13 @@ public final class GivenBack implements IOCompletion {
 
     private static final ThreadLocal<@Nullable GivenBack> OF_THIS_THREAD = new ThreadLocal<>();
 
-    /** One more than are under way, until {@link #await()}. */
+    /** The number of pending writes, plus one until {@link #await()} is called. */
     private final AtomicInteger underWay = new AtomicInteger(1);
 
     private final CountDownLatch ended = new CountDownLatch(1);
     private volatile @Nullable String failure;
 
-    /** The records of the roll-back that this thread is doing. */
+    /** Returns the writes of the rollback that this thread is performing. */
     static GivenBack ofThisThread() {
         var records = OF_THIS_THREAD.get();
         if (records == null) {
@@ -35,7 +36,7 @@ public final class GivenBack implements IOCompletion {
         return records;
     }
 
-    /** Waits for the records of the roll-back that this thread ends, if there are any. */
+    /** Waits for the writes of the rollback that this thread is completing, if there are any. */
     public static void awaitThoseOfThisThread() {
         var records = OF_THIS_THREAD.get();
         if (records != null) {
@@ -62,7 +63,10 @@ public final class GivenBack implements IOCompletion {
         done();
     }
 
-    /** Returns when the records are durable, or may never be: then the engine ends, and so does the connection. */
+    /**
+     * Waits until the writes are durable or may never become durable. In the latter case the engine stops and the
+     * connection is closed.
+     */
     private void await() {
         done();
         try {

@@ -12,11 +12,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Leases as records of the message journal: one record a message, updated at every receive, deleted with the message.
- * Compaction keeps the newest update only.
+ * Stores leases in the message journal. Each message has one record, which is updated on every receive and deleted with
+ * the message. Compaction keeps only the latest update.
  */
 public final class LeaseJournal {
-    /** Far from Artemis' own record types, which count up from 10. */
+    /** The journal record type, chosen to be far from Artemis' own types, which count up from 10. */
     public static final byte RECORD_TYPE = 100;
 
     private static final Logger LOG = LoggerFactory.getLogger(LeaseJournal.class);
@@ -29,8 +29,8 @@ public final class LeaseJournal {
         this.storage = storage;
     }
 
-    /** Stores a lease; {@code sync} where this record's commit is what a caller waits for. */
-    @SuppressWarnings("try") // the lock is only held
+    /** Stores a lease. Set {@code sync} if a caller is waiting for this record to become durable. */
+    @SuppressWarnings("try") // The lock is held but not otherwise referenced.
     void store(long queueId, Lease lease, boolean isNew, boolean sync, IOCompletion completion) throws Exception {
         var stored = new Stored(queueId, lease);
         if (isNew) {
@@ -51,8 +51,8 @@ public final class LeaseJournal {
         }
     }
 
-    /** Stores a new lease as a part of a transaction. */
-    @SuppressWarnings("try") // the lock is only held
+    /** Stores a new lease as part of a transaction. */
+    @SuppressWarnings("try") // The lock is held but not otherwise referenced.
     void store(long transaction, long queueId, Lease lease) throws Exception {
         try (var lock = storage.closeableReadLock()) {
             storage.getMessageJournal()
@@ -61,17 +61,17 @@ public final class LeaseJournal {
         }
     }
 
-    /** Deletes the record of a message that is gone; nobody waits for it. */
+    /** Deletes the record of a removed message without waiting for the write. */
     void delete(Lease lease) throws Exception {
         storage.deleteMapRecord(lease.recordId(), false);
     }
 
-    /** Deletes the record as a part of the transaction that removes the message. */
+    /** Deletes the record as part of the transaction that removes the message. */
     void delete(long transaction, Lease lease) throws Exception {
         storage.deleteMapRecordTx(transaction, lease.recordId());
     }
 
-    /** The lease that this record of the journal holds. */
+    /** Decodes the lease in a journal record. */
     public static Stored decode(RecordInfo record) {
         var stored = Codec.read(record.wrapData());
         var lease = stored.lease;

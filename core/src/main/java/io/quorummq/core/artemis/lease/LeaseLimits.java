@@ -7,24 +7,24 @@ import java.util.function.LongSupplier;
 import java.util.stream.LongStream;
 
 /**
- * How much may be under a lease at once.
+ * The limits on the number and size of messages that can be leased at the same time.
  *
- * @param ofQueue what one queue may have
- * @param ofBroker what all queues together may have
- * @param hidden what they have, and what else they keep back
+ * @param ofQueue the limit per queue
+ * @param ofBroker the limit across all queues
+ * @param hidden the current totals of leased and other hidden messages across all queues
  */
 public record LeaseLimits(Room ofQueue, Room ofBroker, HiddenTotals hidden, LongSupplier leftOfTenant) {
-    /** For a queue whose tenant may lease so many more. */
+    /** Returns these limits for a queue whose tenant has the given number of leases left. */
     public LeaseLimits within(LongSupplier left) {
         return new LeaseLimits(ofQueue, ofBroker, hidden, left);
     }
 
     /**
-     * How many of some messages may be leased, from the first on. What is counted between two looks may cross a bound; so each batch
-     * looks once more when it is handed out.
+     * Returns how many of the given messages, starting with the first, can be leased. Leases granted between two checks
+     * can exceed a limit, so each batch checks again when it is delivered.
      *
-     * @param table that of the messages' queue
-     * @param bytes what each message takes
+     * @param table the visibility table of the messages' queue
+     * @param bytes the memory size of each message
      */
     int fit(VisibilityTable<?> table, LongStream bytes) {
         var inQueue = ofQueue.without(table.leased(), table.leasedBytes());
@@ -40,7 +40,7 @@ public record LeaseLimits(Room ofQueue, Room ofBroker, HiddenTotals hidden, Long
         return fit;
     }
 
-    /** Messages and their bytes of memory. The message that reaches the bound of bytes is the last one. */
+    /** A capacity in messages and bytes of memory. The message that reaches the byte limit is the last one allowed. */
     public record Room(long messages, long bytes) {
         private boolean isOpen() {
             return messages > 0 && bytes > 0;

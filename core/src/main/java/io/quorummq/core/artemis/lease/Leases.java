@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The leases of one queue: what its table says, its journal says too. */
+/** Manages the leases of one queue and keeps its visibility table and the journal consistent. */
 public final class Leases {
     private static final Logger LOG = LoggerFactory.getLogger(Leases.class);
     private final Queue queue;
@@ -35,7 +35,11 @@ public final class Leases {
     private final LeaseJournal journal;
     private final Map<Long, MessageReference> reloaded = new HashMap<>();
 
-    /** @param random where receipt handles come from */
+    /**
+     * Creates the leases of a queue.
+     *
+     * @param random the source of receipt handles
+     */
     public Leases(Queue queue, Gate gate, LeaseLimits limits, ActiveMQServer server, RandomGenerator random) {
         this.queue = queue;
         this.gate = gate;
@@ -51,9 +55,9 @@ public final class Leases {
     }
 
     /**
-     * Hides a message under a new lease and counts the receive.
+     * Hides a message under a new lease and increments its receive count.
      *
-     * @param sync whether the caller waits for this record; true for the last one of a batch
+     * @param sync whether the caller waits for this record; true for the last record of a batch
      */
     public Lease grant(MessageReference ref, long visibilityMillis, boolean sync, IOCompletion completion)
             throws Exception {
@@ -67,7 +71,7 @@ public final class Leases {
                 now + visibilityMillis,
                 ref.getDeliveryCount() + 1,
                 known.map(Lease::firstReceived).filter(first -> first > 0).orElse(now));
-        // first, because after an exception the message goes back to the queue
+        // Store first, because the message returns to the queue if this throws.
         journal.store(queue.getID(), lease, known.isEmpty(), sync, completion);
         ref.incrementDeliveryCount();
         ref.setInDelivery(false);
@@ -80,36 +84,39 @@ public final class Leases {
         return server.getStorageManager().generateID();
     }
 
-    /** Positive, so that its decimal text is that of a uint64 as well. */
+    /** Returns a random receipt handle. It is positive, so that its decimal form is also a valid uint64. */
     private long newHandle() {
         return random.nextLong(1, Long.MAX_VALUE);
     }
 
-    /** How many of these messages, from the first on, may be leased. */
+    /** Returns how many of these messages, starting with the first, can be leased. */
     public int fit(List<MessageReference> refs) {
         return limits.fit(table, refs.stream().mapToLong(Gate::bytes));
     }
 
-    /** Whether no message may be leased now, be it as small as it may. */
+    /** Returns whether a lease limit is reached, so that no message of any size can be leased. */
     public boolean areFull() {
         return limits.fit(table, LongStream.of(1)) == 0;
     }
 
-    /** Takes the message that this handle owns off its lease, to be deleted. */
+    /** Removes and returns the message leased under this handle, so that it can be deleted. */
     public Optional<MessageReference> take(long handle) {
         return table.take(handle, gate.now());
     }
 
-    /** The lease of this handle, if it was loaded and its message has not been read from its page since. */
+    /**
+     * Claims the lease with this handle if it was loaded from the journal and its message has not been read from its
+     * page yet.
+     */
     public Optional<Lease> claimUnread(long handle) {
         return table.claimUnread(handle, gate.now());
     }
 
-    /** Notes the count, and the delay if there is one, of a message that a JMS or AMQP consumer gave back. */
+    /** Records the delivery count and any redelivery delay of a message that a JMS or AMQP consumer has released. */
     public void remember(MessageReference ref, long delayMillis) throws Exception {
         var known = table.lease(ref.getMessageID());
         if (delayMillis == 0 && known.map(Lease::receiveCount).orElse(0) == ref.getDeliveryCount()) {
-            return; // prefetched and given back unseen
+            return; // The message was only prefetched, so nothing has changed.
         }
         var now = gate.now();
         var lease = new Lease(
@@ -121,23 +128,30 @@ public final class Leases {
                 ref.getDeliveryCount(),
                 known.map(Lease::firstReceived).orElse(now));
         table.remember(lease);
-        // as Artemis stores the count of a message in memory: who is told that the roll-back is done may rely on it
+        // Store the count durably, as Artemis does for unpaged messages, so that a client can rely on it once the
+        // rollback is confirmed.
         journal.store(queue.getID(), lease, known.isEmpty(), true, waiting());
     }
 
-    /** Who waits for what is stored: the caller's operation, or, where there is none, the end of the roll-back. */
+    /**
+     * Returns the completion that waits for the write: the caller's operation context or, if there is none, the current
+     * rollback.
+     */
     private static IOCompletion waiting() {
         var operation = OperationContextImpl.getContext();
         return operation != null ? operation : GivenBack.ofThisThread();
     }
 
-    /** Has a message that this transaction stores in the queue go on with the count that it had before it was delayed. */
+    /**
+     * Restores the delivery count that a message had before it was delayed, as part of the transaction that stores it
+     * in the queue.
+     */
     public void restore(Transaction tx, Message stored, int deliveries, long firstReceived) throws Exception {
         var lease = new Lease(
                 newRecord(), stored.getMessageID(), stored.isPaged(), Lease.NO_HANDLE, 0, deliveries, firstReceived);
         journal.store(tx.getID(), queue.getID(), lease);
         tx.setContainsPersistent();
-        table.remember(lease); // before the message can come out
+        table.remember(lease); // This must happen before the message can be delivered.
         tx.addOperation(new TransactionOperationAbstract() {
             @Override
             public void afterRollback(Transaction rolledBack) {
@@ -146,7 +160,7 @@ public final class Leases {
         });
     }
 
-    /** The message is gone, and its lease with it: now, or with this transaction. */
+    /** Deletes the lease of a removed message, either immediately or as part of the given transaction. */
     public void end(@Nullable Transaction tx, Lease lease) throws Exception {
         if (tx == null) {
             journal.delete(lease);
@@ -158,13 +172,13 @@ public final class Leases {
         forgetAfterCommit(tx, lease);
     }
 
-    /** A prepared transaction, which is read from the journal, has acknowledged the message. */
+    /** Restores the state of a message that was acknowledged by a prepared transaction recovered from the journal. */
     public void reacknowledged(Transaction tx, MessageReference ref) {
         var known = table.lease(ref.getMessageID());
-        // a receive that is rolled back counts, and the journal does not know of this one
+        // A rolled-back receive still counts, and the journal has no record of this one.
         var received = known.map(Lease::receiveCount).orElse(0);
         ref.setDeliveryCount(1 + Math.max(ref.getDeliveryCount(), received));
-        ref.setInDelivery(true); // as it counts from here on
+        ref.setInDelivery(true); // From now on the message counts as being in delivery.
         known.ifPresent(lease -> forgetAfterCommit(tx, lease));
     }
 
@@ -177,19 +191,22 @@ public final class Leases {
         });
     }
 
-    /** Remembers what was read from the journal; later records of a message replace earlier ones. */
+    /** Loads a lease from the journal. Later records for a message replace earlier ones. */
     public void load(Lease lease) {
         table.load(lease, gate.now());
     }
 
-    /** Notes a message that was read from the journal, if it has a lease. */
+    /** Records a message that was loaded from the journal, if it has a lease. */
     public void reloaded(MessageReference ref) {
         if (table.lease(ref.getMessageID()).isPresent()) {
             reloaded.put(ref.getMessageID(), ref);
         }
     }
 
-    /** Runs once the journal was read: counts that the loader overwrote, and leases without a message. */
+    /**
+     * Finishes loading after the journal has been read. Restores the delivery counts that the loader overwrote, and
+     * deletes leases that have no message.
+     */
     public void loaded() {
         for (var lease : table.leases()) {
             var ref = reloaded.get(lease.messageId());
@@ -212,14 +229,14 @@ public final class Leases {
         }
     }
 
-    /** The messages of the journal that have a lease; asked once. */
+    /** Returns and forgets the messages loaded from the journal that have a lease. */
     public Collection<MessageReference> takeReloaded() {
         var leased = List.copyOf(reloaded.values());
         reloaded.clear();
         return leased;
     }
 
-    /** Drops a record that belongs to nothing any more. */
+    /** Deletes an orphaned lease record. */
     public void deleteRecord(long recordId) {
         try {
             server.getStorageManager().deleteMapRecord(recordId, false);

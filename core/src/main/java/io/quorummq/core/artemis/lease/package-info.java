@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** Messages that belong to a receiver for a while, as the message journal has them. */
+/**
+ * Message leases, which reserve a message for one receiver for a limited time and are stored in the message journal.
+ */
 @NullMarked
 package io.quorummq.core.artemis.lease;
 

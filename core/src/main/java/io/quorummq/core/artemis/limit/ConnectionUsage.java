@@ -18,12 +18,15 @@ import org.apache.activemq.artemis.core.remoting.impl.netty.NettyConnection;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 
-/** Counts what one client connection holds, against the limits for a connection and for the broker. */
+/** Counts the resources that one client connection holds, and enforces the per-connection and broker-wide limits. */
 public final class ConnectionUsage {
-    /** Artemis keeps a little memory for each rejected request until its connection closes. */
+    /**
+     * The number of rejected requests after which a connection is closed. Artemis retains some memory for each one
+     * until the connection closes.
+     */
     private static final int REJECTIONS_MAX = 100;
 
-    /** Lets the last error reach the client. */
+    /** The delay before closing, which lets the last error reach the client. */
     private static final Duration CLOSE_DELAY = Duration.ofMillis(100);
 
     private final ActiveMQServer server;
@@ -34,7 +37,9 @@ public final class ConnectionUsage {
     private final Counts own;
     private final AtomicInteger rejected = new AtomicInteger();
 
-    /** The names of its temporary and non-durable queues and addresses; some may have been deleted since. */
+    /**
+     * The names of the connection's temporary and non-durable queues and addresses. Some may have been deleted since.
+     */
     private final Set<SimpleString> queues = ConcurrentHashMap.newKeySet();
 
     private boolean isLoggedIn;
@@ -60,7 +65,8 @@ public final class ConnectionUsage {
         }
         try {
             if (isMqtt()) {
-                acquire(Resource.SESSION); // its only session cannot be rejected safely later
+                // Check in advance, because the single session of an MQTT connection cannot be rejected safely later.
+                acquire(Resource.SESSION);
                 release(Resource.SESSION);
             }
             if (!ofBroker.tryIncrement(Limit.CONNECTIONS)) {
@@ -77,7 +83,7 @@ public final class ConnectionUsage {
     public ActiveMQException rejectLogin(LimitExceededException error) {
         countRejection();
         channel().ifPresent(channel -> ErrorFrames.send(connection.getProtocolName(), channel, error, true));
-        // The client has its error already; Artemis would log any other exception for each MQTT client.
+        // The client has already received its error. Artemis would log any other exception type for each MQTT client.
         return isMqtt() ? new ActiveMQSecurityException(error.reason()) : error;
     }
 
@@ -85,7 +91,7 @@ public final class ConnectionUsage {
         return ErrorFrames.isMqtt(connection.getProtocolName());
     }
 
-    /** Counts one more; the caller must {@link #release} it. */
+    /** Acquires one unit of a resource. The caller must {@link #release} it. */
     public void acquire(Resource resource) throws LimitExceededException {
         if (!own.tryIncrement(resource.ofConnection())) {
             throw reject(resource.ofConnection());
@@ -101,7 +107,7 @@ public final class ConnectionUsage {
         ofBroker.add(resource.ofBroker(), -1);
     }
 
-    /** Notes a rejected request that leaves memory behind, and closes a connection that has made too many. */
+    /** Counts a rejected request that leaves memory behind, and closes the connection if it has made too many. */
     public void countRejection() {
         if (rejected.incrementAndGet() == REJECTIONS_MAX) {
             Unattended.after(server.getScheduledPool(), CLOSE_DELAY, this::close);
@@ -117,7 +123,7 @@ public final class ConnectionUsage {
         queues.add(name);
     }
 
-    /** Looking the names up covers every way in which a queue can be deleted. */
+    /** Counts the queues that still exist. Looking up the names covers every way in which a queue can be deleted. */
     private long countQueues() {
         queues.removeIf(name -> server.locateQueue(name) == null && server.getAddressInfo(name) == null);
         return queues.size();
@@ -131,7 +137,7 @@ public final class ConnectionUsage {
         return rejections.reject(limit, connection.getRemoteAddress());
     }
 
-    /** Sends the error to a client whose protocol Artemis would answer without it, and returns it. */
+    /** Sends the error directly to a client for whose protocol Artemis would omit it, and returns the error. */
     public LimitExceededException reported(LimitExceededException error) {
         channel().ifPresent(channel -> ErrorFrames.send(connection.getProtocolName(), channel, error, false));
         return error;

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** The counts that belong to the broker or to one connection, each checked against its limit. */
+/** The resource counters of the broker or of one connection, each checked against its limit. */
 final class Counts {
     private final ResourceLimits limits;
     private final Map<Limit, AtomicLong> counts = new EnumMap<>(Limit.class);

@@ -14,9 +14,9 @@ import org.apache.activemq.artemis.core.transaction.impl.TransactionImpl;
 import org.apache.activemq.artemis.protocol.amqp.proton.transaction.ProtonTransactionImpl;
 
 /**
- * Undoes the work of a transaction that is marked rollback-only, and leaves it empty and still marked. Its memory is released at
- * once, and its client is told the reason when it commits. Artemis alone would either keep the memory until then, or forget the
- * reason and even report a successful XA prepare.
+ * Rolls back the work of a transaction that is marked rollback-only, leaving it empty and still marked. Its memory is
+ * released immediately, and its client is told the reason when it commits. Artemis alone would either keep the memory
+ * until then, or lose the reason and even report a successful XA prepare.
  */
 final class EarlyRollback {
     private static final VarHandle LOCK = PrivateField.of(TransactionImpl.class, "timeoutLock", Object.class);
@@ -27,7 +27,10 @@ final class EarlyRollback {
 
     private EarlyRollback() {}
 
-    /** No message may be sent or acknowledged in the transaction meanwhile. For AMQP, call it on the connection's thread. */
+    /**
+     * Rolls back the transaction's work. No message may be sent or acknowledged in the transaction concurrently. For
+     * AMQP, call this on the connection's thread.
+     */
     static void perform(ActiveMQServer server, Transaction tx) throws Exception {
         var storage = server.getStorageManager();
         var operation = new Operation(server);
@@ -36,7 +39,7 @@ final class EarlyRollback {
                 storageLock) {
             synchronized ((Object) LOCK.get(tx)) {
                 if (tx.getState() != Transaction.State.ROLLBACK_ONLY) {
-                    return; // the client has ended it
+                    return; // The client has already completed the transaction.
                 }
                 if (tx instanceof ProtonTransactionImpl amqp) {
                     amqp.getDeliveries()
@@ -55,7 +58,7 @@ final class EarlyRollback {
                     tx.setState(Transaction.State.ROLLBACK_ONLY);
                     kept.forEach(tx::addOperation);
                 }
-                // Acknowledgements that are still on their way start a new transaction of the journal.
+                // Acknowledgements that are still in flight start a new journal transaction.
                 ID.setLong(tx, storage.generateID());
                 IS_STORED.set(tx, false);
                 for (var index = 1; index <= TransactionPropertyIndexes.MIRROR_DELIVERY_ASYNC; index++) {
@@ -65,7 +68,10 @@ final class EarlyRollback {
         }
     }
 
-    /** OpenWire's operations make the connection forget the transaction's id. */
+    /**
+     * Returns whether an operation must wait for the real end of the transaction. OpenWire's operations make the
+     * connection forget the transaction's id.
+     */
     private static boolean belongsToEnd(TransactionOperation operation) {
         return operation instanceof OpenTransaction
                 || operation.getClass().getName().contains(".OpenWireConnection$");

@@ -19,17 +19,19 @@ final class ErrorFrames {
     private static final int SERVER_UNAVAILABLE = 0x03;
     private static final int REASON_STRING = 0x1F;
 
-    /** Netty's decoder sets it when it reads CONNECT. */
+    /** The channel attribute that Netty's decoder sets when it reads CONNECT. */
     private static final AttributeKey<MqttVersion> MQTT_VERSION = AttributeKey.valueOf("NETTY_CODEC_MQTT_VERSION");
 
     private ErrorFrames() {}
 
-    /** Artemis appends the version to the name of an MQTT 5 connection's protocol. */
+    /**
+     * Returns whether the protocol is MQTT. Artemis appends the version to the protocol name of an MQTT 5 connection.
+     */
     static boolean isMqtt(String protocol) {
         return protocol.startsWith("MQTT");
     }
 
-    /** Does nothing for other protocols. */
+    /** Sends the error to a STOMP or MQTT client and closes the connection. Does nothing for other protocols. */
     static void send(String protocol, Channel channel, LimitExceededException error, boolean isConnecting) {
         if (STOMP.equals(protocol) || isMqtt(protocol)) {
             var frame = STOMP.equals(protocol) ? stomp(error) : mqtt(error, isMqtt5(channel), isConnecting);
@@ -37,7 +39,9 @@ final class ErrorFrames {
         }
     }
 
-    /** The versions of STOMP escape a colon in a header differently, so the header has none. */
+    /**
+     * Builds a STOMP ERROR frame. Colons are removed from the header, because STOMP versions escape them differently.
+     */
     private static byte[] stomp(LimitExceededException error) {
         var text = error.reason();
         return ("ERROR\nmessage:" + text.replace(":", " -") + "\ncontent-type:text/plain\n\n" + text + "\0")
@@ -51,7 +55,7 @@ final class ErrorFrames {
         var reason = error.reason().getBytes(StandardCharsets.UTF_8);
         var body = new ByteArrayOutputStream();
         if (isConnecting) {
-            body.write(0); // no session is present
+            body.write(0); // The "session present" flag is not set.
         }
         body.write(QUOTA_EXCEEDED);
         writeLength(body, reason.length + 3);

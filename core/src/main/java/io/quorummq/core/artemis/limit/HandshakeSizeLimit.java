@@ -7,8 +7,8 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.util.function.BooleanSupplier;
 
 /**
- * Closes a socket that sends too much before it has chosen a messaging protocol. Artemis takes such a client for an HTTP one, and
- * would collect a request body of up to 2 GB in memory.
+ * Closes a socket that sends too much data before selecting a messaging protocol. Artemis treats such a client as an
+ * HTTP client and would buffer a request body of up to 2 GB in memory.
  */
 final class HandshakeSizeLimit extends ChannelInboundHandlerAdapter {
     private static final int BYTES_MAX = 128 << 10;

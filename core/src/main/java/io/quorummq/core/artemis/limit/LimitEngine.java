@@ -44,7 +44,10 @@ public final class LimitEngine implements EnginePart {
         return List.of(queues, transactions);
     }
 
-    /** Must be called after the acceptors are created and before they open. */
+    /**
+     * Starts tracking the acceptors' unauthenticated connections. Must be called after the acceptors are created and
+     * before they open.
+     */
     public void watchAcceptors() {
         for (var acceptor : server.getRemotingService().getAcceptors().values()) {
             if (acceptor instanceof NettyAcceptor netty) {
@@ -66,7 +69,7 @@ public final class LimitEngine implements EnginePart {
         return transactions;
     }
 
-    /** What this connection holds. */
+    /** Returns the resource usage of a connection. */
     public ConnectionUsage of(RemotingConnection connection) {
         var id = connection.getID();
         var created = new ConnectionUsage(server, connection, limits, rejections, counts);
@@ -85,7 +88,7 @@ public final class LimitEngine implements EnginePart {
         usage.channel().ifPresent(unauthenticated::loggedIn);
     }
 
-    /** Counts a connection that takes over the sessions of a lost one; closes it if it does not fit. */
+    /** Counts a connection that takes over the sessions of a lost one, and closes it if that exceeds a limit. */
     public void reattach(RemotingConnection connection) {
         try {
             logIn(connection);
@@ -105,7 +108,7 @@ public final class LimitEngine implements EnginePart {
         return session;
     }
 
-    /** The current usage of every limit. */
+    /** Returns the current usage of every limit. */
     public List<LimitUsage> usage() {
         return Arrays.stream(Limit.values())
                 .map(limit -> new LimitUsage(limit, used(limit), limits.max(limit), rejections.count(limit)))

@@ -13,12 +13,12 @@ public final class LimitExceededException extends ActiveMQAMQPResourceLimitExcee
         super(reason);
     }
 
-    /** For a limit that is expressed as a CMQ error, such as a tenant's. */
+    /** Creates the exception for a limit that is expressed as a CMQ error, such as a tenant quota. */
     public static LimitExceededException of(CmqException exceeded) {
         return new LimitExceededException(Limit.ERROR_PREFIX + ": " + exceeded.message());
     }
 
-    /** The text for the client. */
+    /** Returns the error text for the client. */
     public String reason() {
         return String.valueOf(getMessage());
     }
@@ -27,7 +27,7 @@ public final class LimitExceededException extends ActiveMQAMQPResourceLimitExcee
         return new LimitExceededException(reason() + ". " + sentence);
     }
 
-    /** Artemis logs the exception; a stack trace would tell the operator nothing. */
+    /** Omits the stack trace. Artemis logs this exception, and a stack trace would not help the operator. */
     @Override
     public synchronized Throwable fillInStackTrace() {
         return this;

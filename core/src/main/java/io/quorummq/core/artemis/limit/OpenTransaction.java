@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The memory that one transaction of a client holds, from its start until it is committed or rolled back. */
+/** Tracks the memory that one client transaction holds, from its start until it is committed or rolled back. */
 public final class OpenTransaction extends TransactionOperationAbstract {
     private static final Logger LOG = LoggerFactory.getLogger(OpenTransaction.class);
     private static final VarHandle CONNECTION_EXECUTOR =
@@ -33,7 +33,7 @@ public final class OpenTransaction extends TransactionOperationAbstract {
     private final OpenTransactions all;
     private final Transaction tx;
 
-    /** Null for a prepared transaction that was loaded from the journal. */
+    /** The owning connection, or null for a prepared transaction that was loaded from the journal. */
     private final @Nullable ConnectionUsage owner;
 
     private final Object workLock = new Object();
@@ -67,19 +67,25 @@ public final class OpenTransaction extends TransactionOperationAbstract {
         isCounted = true;
     }
 
-    /** Sends or acknowledges; the transaction is not rolled back for a limit meanwhile. */
+    /**
+     * Runs a send or an acknowledgement. The transaction cannot be rolled back for exceeding a limit while the work
+     * runs.
+     */
     public <T> T perform(Callable<T> work) throws Exception {
         synchronized (workLock) {
             return work.call();
         }
     }
 
-    /** The reason why the transaction was rolled back, if it was. */
+    /** Returns the reason why the transaction was rolled back, if it was. */
     public Optional<LimitExceededException> failure() {
         return Optional.ofNullable(failure);
     }
 
-    /** Returns the new size. A failed transaction is no longer charged: it accepts no messages, and its consumers are stopped. */
+    /**
+     * Adds to the transaction's size and returns the new size. A failed transaction is no longer charged, because it
+     * accepts no messages and its consumers are stopped.
+     */
     synchronized long add(long more) {
         if (failure == null && !isEnded) {
             bytes += more;
@@ -98,7 +104,10 @@ public final class OpenTransaction extends TransactionOperationAbstract {
         }
     }
 
-    /** False once it is prepared, has ended or has failed. */
+    /**
+     * Returns whether the transaction can still be failed. This is false once it is prepared, completed or already
+     * failed.
+     */
     boolean canFail() {
         return owner != null && failure == null && !isEnded && !tx.isEffective();
     }
@@ -111,7 +120,7 @@ public final class OpenTransaction extends TransactionOperationAbstract {
 
     private void fail(LimitExceededException exceeded) {
         var reason = exceeded.withConsequence("The transaction was rolled back");
-        // First the mark: from then on, messages may be dropped without the commit succeeding.
+        // Mark the transaction first. From then on, messages can be dropped without the commit succeeding.
         tx.markAsRollbackOnly(errorOfCommit(reason));
         if (tx.getState() == Transaction.State.ROLLBACK_ONLY) {
             failure = reason;
@@ -126,7 +135,10 @@ public final class OpenTransaction extends TransactionOperationAbstract {
                 : new ActiveMQException(reason.reason(), ActiveMQExceptionType.TRANSACTION_ROLLED_BACK);
     }
 
-    /** AMQP and OpenWire acknowledge outside of {@link #perform}, so their rollback runs on the thread that acknowledges. */
+    /**
+     * Returns the executor for the rollback. AMQP and OpenWire acknowledge outside of {@link #perform}, so their
+     * rollback runs on the thread that acknowledges.
+     */
     private Executor executor() {
         var connection = owner == null ? null : owner.connection();
         if (connection instanceof ActiveMQProtonRemotingConnection amqp) {
@@ -151,7 +163,10 @@ public final class OpenTransaction extends TransactionOperationAbstract {
         }
     }
 
-    /** They would receive the same messages again and again until these are dead-lettered. */
+    /**
+     * Stops the transaction's consumers. They would otherwise receive the same messages repeatedly until those are
+     * dead-lettered.
+     */
     private void stopConsumers() {
         consumers.forEach(consumer -> consumer.setStarted(false));
         if (isEnded) {

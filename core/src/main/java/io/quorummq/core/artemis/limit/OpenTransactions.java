@@ -27,20 +27,26 @@ import org.apache.activemq.artemis.core.transaction.TransactionOperation;
 import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 import org.jspecify.annotations.Nullable;
 
-/** Limits the number and the memory of the transactions of clients, local and XA. */
+/** Limits the number and memory of client transactions, both local and XA. */
 public final class OpenTransactions implements ActiveMQServerMessagePlugin, ActiveMQServerResourcePlugin {
     /** The index of the transaction property that holds the {@link OpenTransaction}. */
     private static final int PROPERTY = 1200;
 
-    /** What an acknowledgement or a paged message takes, and what any other message takes in addition to its content. */
+    /**
+     * The memory charged for an acknowledgement or a paged message, and for any other message in addition to its
+     * content.
+     */
     private static final long ENTRY_BYTES = 500;
 
     private static final long REFERENCE_BYTES = 128;
 
-    /** The open file of a large message. */
+    /** The memory charged for the open file of a large message. */
     private static final long LARGE_MESSAGE_BYTES = 2048;
 
-    /** A paged message is charged this fraction of its size: consumers must read past it until its transaction ends. */
+    /**
+     * The divisor for the share of its size that a paged message is charged. Consumers must read past the message until
+     * its transaction ends.
+     */
     private static final int PAGED_SIZE_DIVISOR = 32;
 
     private final ActiveMQServer server;
@@ -57,7 +63,10 @@ public final class OpenTransactions implements ActiveMQServerMessagePlugin, Acti
         this.brokerBytesMax = limits.max(Limit.BROKER_TRANSACTION_BYTES);
     }
 
-    /** Starts to track the transaction unless it is tracked already. If there are too many, it fails at once. */
+    /**
+     * Starts tracking the transaction unless it is already tracked. If there are too many transactions, it fails
+     * immediately.
+     */
     public OpenTransaction track(Transaction tx, ConnectionUsage owner) {
         if (tx.getProperty(PROPERTY) instanceof OpenTransaction known) {
             return known;
@@ -67,7 +76,7 @@ public final class OpenTransactions implements ActiveMQServerMessagePlugin, Acti
         return tracked;
     }
 
-    /** The reason why the transaction was rolled back for a limit, if it was. */
+    /** Returns the limit violation for which the transaction was rolled back, if any. */
     public static Optional<LimitExceededException> failureOf(@Nullable Transaction tx) {
         return tx != null && tx.getProperty(PROPERTY) instanceof OpenTransaction tracked
                 ? tracked.failure()
@@ -99,7 +108,7 @@ public final class OpenTransactions implements ActiveMQServerMessagePlugin, Acti
         attach(tx, tracked);
     }
 
-    /** Called for the copies that diverts and subscriptions route, too. */
+    /** Charges a routed message to its transaction. Also called for the copies that diverts and subscriptions route. */
     @Override
     public void afterMessageRoute(
             Message message, RoutingContext context, boolean direct, boolean rejectDuplicates, RoutingStatus result) {
@@ -107,7 +116,7 @@ public final class OpenTransactions implements ActiveMQServerMessagePlugin, Acti
         if (tx == null || !(tx.getProperty(PROPERTY) instanceof OpenTransaction tracked)) {
             return;
         }
-        var references = message.getRefCount(); // none if the message was paged
+        var references = message.getRefCount(); // The count is zero if the message was paged.
         if (message.isLargeMessage()) {
             charge(tracked, LARGE_MESSAGE_BYTES + references * REFERENCE_BYTES);
         } else if (references == 0) {
@@ -120,7 +129,10 @@ public final class OpenTransactions implements ActiveMQServerMessagePlugin, Acti
         }
     }
 
-    /** Further messages of a large transaction go to disk, so that it can be much larger than the memory that it may use. */
+    /**
+     * Starts paging the address, so that further messages go to disk and a transaction can be much larger than its
+     * memory limit.
+     */
     private void startPaging(SimpleString address) {
         try {
             var store = server.getPagingManager().getPageStore(address);
@@ -132,7 +144,7 @@ public final class OpenTransactions implements ActiveMQServerMessagePlugin, Acti
         }
     }
 
-    /** The message itself is counted by its queue. */
+    /** Charges an acknowledgement to its transaction. The message itself is accounted for by its queue. */
     @Override
     public void messageAcknowledged(
             @Nullable Transaction tx, MessageReference ref, AckReason reason, @Nullable ServerConsumer consumer) {
@@ -153,7 +165,7 @@ public final class OpenTransactions implements ActiveMQServerMessagePlugin, Acti
                     .filter(candidate -> candidate.canFail() && candidate.bytes() > 0)
                     .max(Comparator.comparingLong(OpenTransaction::bytes));
             if (largest.isEmpty()) {
-                return; // the rest is prepared
+                return; // The remaining transactions are prepared.
             }
             largest.get().fail(Limit.BROKER_TRANSACTION_BYTES);
         }

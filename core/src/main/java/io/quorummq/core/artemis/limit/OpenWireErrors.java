@@ -18,7 +18,10 @@ public final class OpenWireErrors {
         this.response = response;
     }
 
-    /** An interceptor of outgoing commands, whose classes this module does not depend on; empty if they are not installed. */
+    /**
+     * Returns an interceptor for outgoing commands, or empty if OpenWire is not installed. It is a proxy, because this
+     * module does not depend on the OpenWire classes.
+     */
     public static Optional<BaseInterceptor<?>> interceptor() {
         try {
             var type = Class.forName(INTERCEPTOR);

@@ -23,8 +23,8 @@ import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Enforces {@code queues-max}. Every queue and subscription counts as one, and so does an address that has neither. Queues that
- * are stored, declared in {@code broker.xml} or needed by the broker itself are never rejected.
+ * Enforces {@code queues-max}. Every queue and subscription counts as one, and so does an address that has neither.
+ * Queues that are already stored, declared in {@code broker.xml} or needed by the broker itself are never rejected.
  */
 public final class QueueLimit implements ActiveMQServerAddressPlugin, ActiveMQServerBindingPlugin {
     /** OpenWire and MQTT clients need queues on these addresses to connect and to acknowledge, also during a memory alarm. */
@@ -42,7 +42,10 @@ public final class QueueLimit implements ActiveMQServerAddressPlugin, ActiveMQSe
 
     private long used;
 
-    /** Whether a queue is being created that was admitted with its address. Guarded by the post office's monitor. */
+    /**
+     * Whether a queue is being created that was admitted together with its address. Guarded by the post office's
+     * monitor.
+     */
     private boolean isCreatingQueue;
 
     QueueLimit(ActiveMQServer server, long max, MemoryAlarm alarm, Rejections rejections) {
@@ -52,11 +55,14 @@ public final class QueueLimit implements ActiveMQServerAddressPlugin, ActiveMQSe
         this.rejections = rejections;
     }
 
-    /** Creates a queue if there is room for it. Every queue that is not loaded from the journal is created through this method. */
+    /**
+     * Creates a queue if the limit allows it. Every queue that is not loaded from the journal is created through this
+     * method.
+     */
     public <T> T create(QueueConfiguration queue, Callable<T> creation) throws Exception {
         var postOffice = server.getPostOffice();
         if (postOffice == null) {
-            return creation.call(); // the engine has stopped
+            return creation.call(); // The engine has stopped.
         }
         synchronized (postOffice) {
             if (!isCreatingQueue && !isExempt(queue)) {
@@ -72,7 +78,10 @@ public final class QueueLimit implements ActiveMQServerAddressPlugin, ActiveMQSe
         }
     }
 
-    /** A message that is dead-lettered or delayed must find its queue, or it would be lost. */
+    /**
+     * Returns whether the queue is exempt from the limit. The queue for a dead-lettered or delayed message must always
+     * be created, or the message would be lost.
+     */
     private boolean isExempt(QueueConfiguration queue) {
         var address = queue.getAddress();
         if (!server.isStarted()
@@ -88,7 +97,7 @@ public final class QueueLimit implements ActiveMQServerAddressPlugin, ActiveMQSe
                 || (queue.isAutoCreated() && filter != null && filter.startsWith(Message.HDR_ORIGINAL_ADDRESS));
     }
 
-    /** Called with the post office's monitor held. */
+    /** Checks the limit for a new address. Called with the post office's monitor held. */
     @Override
     public void beforeAddAddress(AddressInfo address, boolean reload) throws ActiveMQException {
         if (!reload && !isCreatingQueue && server.isStarted() && !address.isInternal()) {
@@ -96,31 +105,31 @@ public final class QueueLimit implements ActiveMQServerAddressPlugin, ActiveMQSe
         }
     }
 
-    /** Rejects a queue that does not exist and does not fit. For queues of clients, which cannot claim an exemption. */
+    /** Rejects a new queue that would exceed the limit. Used for client queues, which are never exempt. */
     public void requireRoom(QueueConfiguration queue, String client) throws ActiveMQException {
         if (queue.getName() != null && server.getPostOffice().getBinding(queue.getName()) == null) {
             admit(queue.getAddress(), isUnbound(queue.getAddress()) ? 0 : 1, client);
         }
     }
 
-    /** Rejects an address that does not exist and does not fit. */
+    /** Rejects a new address that would exceed the limit. */
     public void requireRoomForAddress(SimpleString address, String client) throws ActiveMQException {
         if (server.getAddressInfo(address) == null) {
             admit(address, 1, client);
         }
     }
 
-    /** Rejects, with the given error of the CMQ API, one more queue or subscription on this address if it does not fit. */
+    /** Rejects another queue or subscription on this address with the given CMQ error if it would exceed the limit. */
     public void requireRoomAt(SimpleString address, CmqError error) {
         try {
             admit(address, isUnbound(address) ? 0 : 1, "a CMQ API request");
         } catch (ActiveMQException rejected) {
-            // callers retry an internal error, and the alarm clears by itself
+            // Callers retry after an internal error, and the alarm clears on its own.
             throw (alarm.isRaised() ? CmqError.INTERNAL_ERROR : error).explained(String.valueOf(rejected.getMessage()));
         }
     }
 
-    /** Rejects, with the error of the CMQ API, a topic whose address does not exist and does not fit. */
+    /** Rejects a topic with a CMQ error if its address is new and would exceed the limit. */
     public void requireRoomForTopic(SimpleString address) {
         if (server.getAddressInfo(address) == null) {
             requireRoomAt(address, CmqError.TOO_MANY_TOPICS);
@@ -128,9 +137,9 @@ public final class QueueLimit implements ActiveMQServerAddressPlugin, ActiveMQSe
     }
 
     /**
-     * Decides on every new queue, subscription and address of a client.
+     * Admits or rejects a client's new queue, subscription or address.
      *
-     * @param added by how much the count would grow: zero for the first queue of an existing address
+     * @param added how much the count would grow, which is zero for the first queue of an existing address
      */
     private void admit(SimpleString address, int added, String client) throws ActiveMQException {
         if (alarm.isRaised() && PROTOCOL_PREFIXES.stream().noneMatch(address.toString()::startsWith)) {
@@ -163,7 +172,7 @@ public final class QueueLimit implements ActiveMQServerAddressPlugin, ActiveMQSe
     public void afterRemoveBinding(Binding binding, @Nullable Transaction tx, boolean deleteData) {
         count(binding.getAddress(), -1);
         if (server.getAddressInfo(binding.getAddress()) == null && isUnbound(binding.getAddress())) {
-            forget(binding.getAddress()); // a divert needs no address
+            forget(binding.getAddress()); // A divert can exist without an address.
         }
     }
 
@@ -174,7 +183,10 @@ public final class QueueLimit implements ActiveMQServerAddressPlugin, ActiveMQSe
         }
     }
 
-    /** Delay buckets and the MQTT session store are left out: their number is fixed, and they appear at any time. */
+    /**
+     * Updates the count. Delay buckets and the MQTT session store are excluded, because their number is fixed and they
+     * can be created at any time.
+     */
     private synchronized void count(SimpleString address, int change) {
         if (InternalQueues.DELAY.include(address) || MQTT_SESSION_STORE.equals(address)) {
             return;

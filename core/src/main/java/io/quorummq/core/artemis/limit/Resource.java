@@ -3,7 +3,7 @@ package io.quorummq.core.artemis.limit;
 
 import io.quorummq.core.limit.Limit;
 
-/** What a connection holds that is limited both for the broker and for each connection. */
+/** A resource held by a connection that has both a broker-wide and a per-connection limit. */
 public enum Resource {
     SESSION(Limit.SESSIONS, Limit.CONNECTION_SESSIONS),
     LINK(Limit.LINKS, Limit.CONNECTION_LINKS),

@@ -13,16 +13,17 @@ import org.apache.activemq.artemis.protocol.amqp.broker.ActiveMQProtonRemotingCo
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts one session with its producers and consumers. AMQP sessions and links are counted by their protocol handler instead,
- * because some have no counterpart in a session of Artemis.
+ * Counts one session with its producers and consumers. AMQP sessions and links are counted by their protocol handler
+ * instead, because some have no counterpart in an Artemis session.
  *
- * <p>A core client expects no response when it creates a producer, and an OpenWire client none when it creates a session. These
- * are created without being counted, and using them fails until they fit.
+ * <p>A core client expects no response when it creates a producer, and an OpenWire client expects none when it creates
+ * a session. If these exceed a limit, they are created without being counted, and using them fails until there is
+ * capacity.
  */
 public final class SessionUsage {
     static final String CORE = "CORE";
 
-    /** Lets Artemis finish the subscriptions of the current MQTT packet. */
+    /** The delay before disconnecting, which lets Artemis finish the subscriptions of the current MQTT packet. */
     private static final Duration MQTT_DISCONNECT_DELAY = Duration.ofSeconds(1);
 
     private final ActiveMQServer server;
@@ -45,7 +46,11 @@ public final class SessionUsage {
         this.isLimited = !(connection.connection() instanceof ActiveMQProtonRemotingConnection);
     }
 
-    /** @param isOfClient false for the session that Artemis creates for each OpenWire connection */
+    /**
+     * Counts the session.
+     *
+     * @param isOfClient false for the session that Artemis creates for each OpenWire connection
+     */
     synchronized void open(boolean isOfClient) throws LimitExceededException {
         if (connection.connection() instanceof StompConnection stomp) {
             StompSessions.closeFinished(stomp);
@@ -75,7 +80,10 @@ public final class SessionUsage {
         return OpenWire.PROTOCOL.equals(protocol);
     }
 
-    /** Whether the client sends the messages of a transaction without waiting for responses, and ignores errors. */
+    /**
+     * Returns whether this is a core client, which sends transacted messages without waiting for responses and ignores
+     * errors.
+     */
     public boolean isCore() {
         return CORE.equals(protocol);
     }
@@ -88,7 +96,8 @@ public final class SessionUsage {
             if (!ErrorFrames.isMqtt(protocol)) {
                 throw connection.reported(e);
             }
-            // Artemis deletes the queue of an MQTT subscription whose consumer cannot be created, with its messages.
+            // If the consumer of an MQTT subscription cannot be created, Artemis deletes the subscription's queue and
+            // its messages.
             Unattended.after(server.getScheduledPool(), MQTT_DISCONNECT_DELAY, () -> connection.reported(e));
         }
     }
@@ -100,14 +109,14 @@ public final class SessionUsage {
         } catch (LimitExceededException e) {
             connection.countRejection();
             if (isOpenWire()) {
-                throw new IllegalStateException(e.getMessage(), e); // the caller declares no checked exception
+                throw new IllegalStateException(e.getMessage(), e); // The caller declares no checked exception.
             }
             uncountedProducers.add(name);
             hasUncountedProducers = true;
         }
     }
 
-    /** Rejects a message of a producer that still does not fit. */
+    /** Rejects a message from a producer that still exceeds a limit. */
     public void requireCounted(@Nullable String producer) throws LimitExceededException {
         if (hasUncountedProducers && producer != null) {
             countProducer(producer);

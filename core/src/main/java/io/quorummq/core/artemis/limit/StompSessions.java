@@ -10,7 +10,10 @@ import org.apache.activemq.artemis.core.protocol.stomp.StompConnection;
 final class StompSessions {
     private StompSessions() {}
 
-    /** Must be called on the thread that handles the connection's frames. */
+    /**
+     * Closes the connection's finished transaction sessions. Must be called on the thread that handles the connection's
+     * frames.
+     */
     static void closeFinished(StompConnection connection) {
         var sessions = connection.getManager().getTransactedSessions().get(connection.getID());
         if (sessions == null) {

@@ -21,9 +21,10 @@ import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the sockets whose clients have not logged in, from the moment they are accepted. A new socket is never rejected, because
- * idle ones could then lock everybody out: the oldest is closed instead. While logins make progress, sockets may also use the
- * free part of {@code connections-max}, so that all clients can reconnect at once after a failover.
+ * Limits the number of sockets whose clients have not logged in, from the moment they are accepted. A new socket is
+ * never rejected, because idle sockets could then lock out all clients; the oldest is closed instead. While logins are
+ * making progress, sockets may also use the unused part of {@code connections-max}, so that all clients can reconnect
+ * at once after a failover.
  */
 final class UnauthenticatedConnections {
     static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
@@ -37,7 +38,7 @@ final class UnauthenticatedConnections {
     private final Counts ofBroker;
     private final InstantSource clock;
 
-    /** When each socket was accepted, the oldest first. */
+    /** The time at which each socket was accepted, oldest first. */
     private final Map<Channel, Long> acceptedMillis = new LinkedHashMap<>();
 
     private long lastLoginMillis;
@@ -51,7 +52,10 @@ final class UnauthenticatedConnections {
         this.clock = clock;
     }
 
-    /** Must be called before the acceptor opens. Artemis tells plugins of a socket only once it knows its protocol. */
+    /**
+     * Starts tracking an acceptor's sockets. Must be called before the acceptor opens. Artemis notifies plugins of a
+     * socket only once it knows the protocol.
+     */
     void watch(NettyAcceptor acceptor) {
         var protocols = acceptor.getProtocolHandler().getProtocolMap();
         var disabled = new DisabledProtocols(acceptor.getName(), protocols.keySet(), clock);
@@ -115,13 +119,16 @@ final class UnauthenticatedConnections {
         evicted.forEach(this::close);
     }
 
-    /** A core client logs in with its first session, which it may create long after it has connected. */
+    /**
+     * Returns whether the socket belongs to a core client. Such a client logs in with its first session, which it may
+     * create long after connecting.
+     */
     private boolean isCore(Channel channel) {
         var connection = connectionOf(channel);
         return connection != null && SessionUsage.CORE.equals(connection.getProtocolName());
     }
 
-    /** Null until the protocol is known. */
+    /** Returns the socket's connection, or null until the protocol is known. */
     private @Nullable RemotingConnection connectionOf(Channel channel) {
         return server.getRemotingService().getConnection(channel.id());
     }

@@ -26,7 +26,7 @@ import org.apache.activemq.artemis.core.server.impl.AddressInfo;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Counts what an engine holds. */
+/** Reports the queues, topics, connections and consumers of an engine, with their statistics. */
 record ArtemisInventory(ActiveMQServer server, EngineContext context, TopicBroker cmqTopics, Operator operator)
         implements Inventory {
     private static final Logger LOG = LoggerFactory.getLogger(ArtemisInventory.class);

@@ -17,7 +17,7 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.apache.activemq.artemis.core.server.Queue;
 
-/** Asks for an operator's permissions, and has the work done. */
+/** Implements the management operations on the Artemis engine and checks the operator's permissions for each. */
 record ArtemisManagement(
         Operator operator,
         Transfers transfers,

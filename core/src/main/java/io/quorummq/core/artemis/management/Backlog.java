@@ -23,8 +23,9 @@ import org.apache.activemq.artemis.core.server.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One way through the visible messages of a queue: those in memory, then page by page those that it has not read. Artemis' own browser
- * cannot pass over a page, and leaves marks on the transactions that it meets. To be used from {@link #step} alone.
+ * A cursor over the visible messages of a queue: first those in memory, then the unread ones page by page. Artemis' own
+ * browser cannot skip a page and modifies the state of the page transactions that it encounters. Must be used only from
+ * within {@link #step}.
  */
 final class Backlog {
     private static final long SETTLE_MILLIS_MAX = 300;
@@ -41,7 +42,10 @@ final class Backlog {
         this.lastPage = store == null || !store.isStorePaging() ? -1 : store.getCurrentWritingPage();
     }
 
-    /** Does some work where the queue reads its pages, so that it reads none meanwhile; what it had got before is in its list by then. */
+    /**
+     * Runs work on the executor that reads the queue's pages, so that no page is read concurrently. Messages that the
+     * queue read earlier are in its list by then.
+     */
     <T> CompletableFuture<T> step(Callable<T> work) {
         var settled =
                 new CompletableFuture<Boolean>().completeOnTimeout(false, SETTLE_MILLIS_MAX, TimeUnit.MILLISECONDS);
@@ -50,7 +54,10 @@ final class Backlog {
                 done -> new Calls(store == null ? queue.getExecutor() : store.getExecutor()).call(work));
     }
 
-    /** Shows them while no consumer takes any: properties that are decoded after that stay charged to the address for good. */
+    /**
+     * Iterates over the messages in memory while no consumer can take them. Properties decoded after a message is
+     * consumed would stay charged to the address forever.
+     */
     void inMemory(Consumer<Iterator<MessageReference>> look) {
         synchronized (queue) {
             try (var all = queue.iterator()) {
@@ -59,7 +66,7 @@ final class Backlog {
         }
     }
 
-    /** Takes those of these messages out of memory that nobody else has taken since they were seen. */
+    /** Removes the given messages from memory and returns them, skipping any that were taken since they were seen. */
     List<MessageReference> take(List<MessageReference> seen) throws Exception {
         if (queue instanceof GateQueue gate) {
             var ids = seen.stream().map(MessageReference::getMessageID).collect(Collectors.toSet());
@@ -72,7 +79,10 @@ final class Backlog {
         return taken;
     }
 
-    /** Goes on to the next wanted page that is not done with; false if none is left of those that there were in the beginning. */
+    /**
+     * Advances to the next wanted page that is not fully consumed. Returns false if none of the pages that existed at
+     * the start remain.
+     */
     boolean nextPage(LongPredicate isWanted) {
         if (store == null) {
             return false;
@@ -88,7 +98,7 @@ final class Backlog {
         return page;
     }
 
-    /** The one that was being written in the beginning. */
+    /** Returns the page that was being written when this cursor was created. */
     long lastPage() {
         return lastPage;
     }
@@ -98,7 +108,7 @@ final class Backlog {
                 && (consumed.getCompleteInfo() != null || consumed.isPendingDelete());
     }
 
-    /** What {@link #isUnread} of that page. */
+    /** Returns the messages of the current page for which {@link #isUnread} is true. */
     List<MessageReference> readPage() throws Exception {
         var unread = new ArrayList<MessageReference>();
         var read = store == null ? null : store.usePage(page, true, false);
@@ -120,13 +130,19 @@ final class Backlog {
         return unread;
     }
 
-    /** Asked when the page is read: later its transaction may have been settled. */
+    /**
+     * Returns whether a paged message is committed. This must be checked when the page is read, because its transaction
+     * may be cleaned up later.
+     */
     private static boolean isCommitted(EnginePagingStore store, PagedMessage message) {
         var tx = store.getPagingManager().getTransaction(message.getTransactionID());
         return message.getTransactionID() < 0 || (tx != null && tx.isCommit());
     }
 
-    /** Whether a message of {@link #readPage} is visible, and neither the queue nor anybody else has taken it from there. */
+    /**
+     * Returns whether a message from {@link #readPage} is visible and has not been taken from its page by the queue or
+     * anyone else.
+     */
     boolean isUnread(MessageReference ref) {
         if (store == null
                 || !(queue instanceof GateQueue gate)

@@ -12,9 +12,9 @@ import java.util.function.LongSupplier;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.Queue;
 
-/** Finds one page of messages for an operator. */
+/** Finds one page of results for an operator who is browsing a queue. */
 final class Browser {
-    /** No further page is begun after this. */
+    /** The time limit of a search, after which no further page is read. */
     private static final long SEARCH_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
 
     private final Queue queue;
@@ -26,7 +26,11 @@ final class Browser {
     private final List<MessageView> found = new ArrayList<>();
     private int matches;
 
-    /** @param mayHold false for a page that is known to have nothing of the selection */
+    /**
+     * Creates a browser.
+     *
+     * @param mayHold returns false for a page that is known to contain no selected messages
+     */
     Browser(Queue queue, Browsing what, LongPredicate mayHold, LongSupplier nanoTime) {
         this.queue = queue;
         this.backlog = new Backlog(queue);
@@ -36,7 +40,7 @@ final class Browser {
         this.nanoTime = nanoTime;
     }
 
-    /** Waits for the pages of buckets. */
+    /** Browses the delayed messages. Blocks while bucket pages are read. */
     Browsed delayed() {
         var delayed = queue.getScheduledMessages();
         delayed.forEach(this::look);
@@ -71,7 +75,7 @@ final class Browser {
         }
     }
 
-    /** Whether there is one more than was asked for. */
+    /** Returns whether more messages have matched than were requested. */
     private boolean isFull() {
         return matches > what.offset() + what.limit();
     }

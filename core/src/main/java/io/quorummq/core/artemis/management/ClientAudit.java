@@ -15,7 +15,10 @@ import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerQueuePlugin;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.jspecify.annotations.Nullable;
 
-/** Logs what JMS and AMQP clients delete, and what they ask Artemis' management to change. */
+/**
+ * Writes audit log entries for queues that JMS and AMQP clients delete, and for changes that they request through
+ * Artemis' management API.
+ */
 record ClientAudit(SimpleString managementAddress) implements ActiveMQServerQueuePlugin, ActiveMQServerMessagePlugin {
     private static final Pattern READS = Pattern.compile("(get|is|list|count|browse|peek).*");
 

@@ -26,14 +26,17 @@ import org.apache.activemq.artemis.core.server.Queue;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Counts dead letters while somebody asks for them, one queue after the other, and answers with what it has. */
+/** Counts dead letters on demand, one queue at a time, and responds with the latest available counts. */
 final class DeadLetterCensus {
     private static final Logger LOG = LoggerFactory.getLogger(DeadLetterCensus.class);
 
-    /** Most queues are counted in this time, and their answer is exact. */
+    /** How long a request waits for counting. Most queues are counted within this time, so their result is exact. */
     private static final long WAIT_MILLIS = 300;
 
-    /** A queue that takes longer and changes all the time rests for so many times as long. */
+    /**
+     * The back-off factor. A queue that takes longer to count and keeps changing is not recounted for this multiple of
+     * the extra time.
+     */
     private static final int REST = 3;
 
     private final ActiveMQServer server;
@@ -50,7 +53,7 @@ final class DeadLetterCensus {
         this.nanoTime = nanoTime;
     }
 
-    /** Of these queues. */
+    /** Returns the dead-letter groups of the given queues. */
     CompletionStage<DeadLetterGroups> of(Stream<Queue> queues) {
         var addresses = deadLetterAddresses();
         var holders = queues.filter(queue -> queue.getMessageCount() > 0
@@ -122,7 +125,8 @@ final class DeadLetterCensus {
     }
 
     private DeadLetterGroups known(List<Queue> holders) {
-        var isBehind = holders.stream().anyMatch(this::isBehind); // first: a count may end meanwhile
+        // Check this first, because a count may finish in the meantime.
+        var isBehind = holders.stream().anyMatch(this::isBehind);
         var groups = holders.stream()
                 .flatMap(queue -> last(queue).stream())
                 .flatMap(DeadLetterCount::groups)
@@ -133,7 +137,7 @@ final class DeadLetterCensus {
         return new DeadLetterGroups(groups, isBehind);
     }
 
-    /** False for the pages of the queue that are known to have nothing of the selection. */
+    /** Returns a predicate that is false for the queue's pages that are known to contain no selected messages. */
     LongPredicate pagesOf(Queue queue, Selection selection) {
         return last(queue).map(count -> count.pagesOf(selection)).orElse(page -> true);
     }

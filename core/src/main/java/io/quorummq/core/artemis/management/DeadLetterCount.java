@@ -19,7 +19,10 @@ import java.util.stream.Stream;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.Queue;
 
-/** The visible dead letters of one queue by their causes, and on which pages they lie; takes memory by causes and pages, not by messages. */
+/**
+ * The visible dead letters of one queue, grouped by cause, and the pages that contain them. Memory use grows with the
+ * number of causes and pages, not with the number of messages.
+ */
 final class DeadLetterCount {
     private static final int GROUPS_MAX = 20_000;
     private static final DeadLetter OTHERS = new DeadLetter("", "other causes");
@@ -30,7 +33,11 @@ final class DeadLetterCount {
     private final Map<DeadLetter, Group> groups = new HashMap<>();
     private final Map<Long, LongSummaryStatistics> idsOfPages = new HashMap<>();
 
-    /** @param pages counted back from the last one */
+    /**
+     * The dead letters that have one cause.
+     *
+     * @param pages the pages that contain them, indexed backward from the last page
+     */
     private record Group(LongSummaryStatistics times, BitSet pages) {}
 
     private DeadLetterCount(Queue queue) {
@@ -39,7 +46,7 @@ final class DeadLetterCount {
         this.backlog = new Backlog(queue);
     }
 
-    /** Reads all of the queue, a page at a time. */
+    /** Counts the dead letters by reading the whole queue, one page at a time. */
     static CompletableFuture<DeadLetterCount> of(Queue queue) {
         var count = new DeadLetterCount(queue);
         return count.backlog.step(count::countMemory).thenCompose(count::goOn);
@@ -97,7 +104,9 @@ final class DeadLetterCount {
         });
     }
 
-    /** False for pages that had nothing of the selection, and were written to no more. */
+    /**
+     * Returns a predicate that is false for pages that contained no selected messages and were no longer being written.
+     */
     LongPredicate pagesOf(Selection selection) {
         var ofCause = new BitSet();
         groups.forEach((cause, group) -> {

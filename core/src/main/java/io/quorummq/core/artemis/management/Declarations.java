@@ -18,7 +18,7 @@ import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.core.server.impl.AddressInfo;
 import org.apache.activemq.artemis.utils.CompositeAddress;
 
-/** Makes and deletes queues and topics of every name; waits for the disk. */
+/** Creates and deletes queues and topics with arbitrary names. The methods block until the change is on disk. */
 record Declarations(ActiveMQServer server, Operator operator) {
     private static final int NAME_LENGTH_MAX = 1000;
 

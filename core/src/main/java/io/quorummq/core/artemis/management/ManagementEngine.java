@@ -24,7 +24,10 @@ import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerBasePlugin;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerQueuePlugin;
 
-/** Keeps what operators have begun, and hands each of them the broker as they may use it. */
+/**
+ * Holds the state of running management operations, and provides each operator with a view of the broker that is
+ * restricted to their permissions.
+ */
 public final class ManagementEngine implements EnginePart, ActiveMQServerQueuePlugin {
     private final ActiveMQServer server;
     private final EngineContext context;
@@ -48,16 +51,16 @@ public final class ManagementEngine implements EnginePart, ActiveMQServerQueuePl
         this.census = new DeadLetterCensus(server, context.queues(), nanoTime);
     }
 
-    /** As the credential of this id may see it; all for an empty one. */
+    /** Returns the inventory that is visible to the credential with the given id. An empty id sees everything. */
     public Inventory inventory(String account, Optional<TenantName> tenant, TopicBroker topics) {
         return new ArtemisInventory(server, context, topics, operator(account, tenant));
     }
 
     /**
-     * As the credential of this id may use it.
+     * Returns the management operations for the credential with the given id.
      *
-     * @param control where queues are made and deleted, one after the other
-     * @param clear deletes all messages of a queue, and completes when that is durable
+     * @param control the serial executor on which queues are created and deleted
+     * @param clear deletes all messages of a queue and completes when that is durable
      */
     public Management management(
             String account, Optional<TenantName> tenant, Calls control, Function<Queue, CompletionStage<Void>> clear) {

@@ -14,7 +14,7 @@ import org.apache.activemq.artemis.core.filter.impl.FilterImpl;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.utils.SelectorTranslator;
 
-/** Tells the messages of a selection. */
+/** Tests whether a message belongs to a selection. */
 public final class MessageSelector implements Predicate<MessageReference> {
     private static final int SELECTOR_LENGTH_MAX = 4096;
 
@@ -26,12 +26,12 @@ public final class MessageSelector implements Predicate<MessageReference> {
         this.filter = filterOf("selector", selection.selector());
     }
 
-    /** Refuses what is no selector. */
+    /** Rejects text that is not a valid selector. */
     public static void check(String parameter, String text) {
         filterOf(parameter, text);
     }
 
-    /** None for an empty text; refuses what is no selector. */
+    /** Parses a selector, or returns empty for empty text. Rejects an invalid selector. */
     static Optional<Filter> filterOf(String parameter, String text) {
         if (text.length() > SELECTOR_LENGTH_MAX) {
             throw CmqError.OUT_OF_RANGE.because(parameter, text, "up to " + SELECTOR_LENGTH_MAX + " characters");

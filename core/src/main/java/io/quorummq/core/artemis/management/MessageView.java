@@ -19,12 +19,12 @@ import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessage;
 import org.jspecify.annotations.Nullable;
 
-/** A message of any protocol as texts of bounded length. */
+/** Renders a message of any protocol as length-limited strings. */
 final class MessageView {
     private static final int PROPERTIES_MAX = 100;
     private static final int TEXT_LENGTH_MAX = 500;
 
-    /** A body is read whole or not at all. */
+    /** The size above which the body is omitted, because a body can only be read in full. */
     private static final long BODY_BYTES_MAX = 4 << 20;
 
     private static final int BASE64_GROUP = 4;
@@ -37,7 +37,7 @@ final class MessageView {
         this.properties = properties(ref.getMessage());
     }
 
-    /** May read a file. */
+    /** Returns the view including the body. This may read a file. */
     BrowsedMessage withBody(int bodyLength) {
         var message = ref.getMessage();
         return new BrowsedMessage(
@@ -73,7 +73,7 @@ final class MessageView {
         return headers;
     }
 
-    /** Those of the application, and the duplicate id. */
+    /** Returns the application properties and the duplicate id. */
     private static Map<String, String> properties(Message message) {
         var properties = new TreeMap<String, String>();
         try {

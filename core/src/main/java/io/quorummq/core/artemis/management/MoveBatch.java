@@ -16,7 +16,7 @@ import java.util.function.Predicate;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.Queue;
 
-/** Chooses the messages that move in one transaction, and where each goes. */
+/** Selects the messages to move in one transaction and determines the target of each. */
 final class MoveBatch {
     private static final long BYTES_MAX = 1 << 20;
 
@@ -26,7 +26,7 @@ final class MoveBatch {
     private final List<MessageReference> refs = new ArrayList<>();
     private final Map<Long, Queue> targets = new HashMap<>();
 
-    /** Why queues take nothing, by their names; empty for those that do. */
+    /** The reason why each target queue rejects messages, by queue name. Empty for queues that accept them. */
     private final Map<String, String> refusals = new HashMap<>();
 
     private long bytes;
@@ -39,7 +39,7 @@ final class MoveBatch {
         this.messagesMax = messagesMax;
     }
 
-    /** Takes from these until it is full. */
+    /** Adds selected messages until the batch is full. */
     void fill(Iterator<MessageReference> messages, Predicate<MessageReference> isMeant) {
         while (refs.size() < messagesMax && bytes < BYTES_MAX && messages.hasNext()) {
             var ref = messages.next();
@@ -67,10 +67,10 @@ final class MoveBatch {
         }
     }
 
-    /** Answers why the message cannot go there; empty if it does. */
+    /** Assigns a target queue to the message. Returns why it cannot be moved there, or an empty string if it can. */
     private String direct(MessageReference ref, String name) {
         var target = operator.server().locateQueue(name);
-        // a sender can write any origin into its message
+        // Validate the target, because a producer can put any origin into its message.
         if (target == null
                 || !operator.reaches(target.getAddress())
                 || (target.isInternalQueue() && !InternalQueues.PUSH.include(target.getName()))
@@ -97,7 +97,7 @@ final class MoveBatch {
         return refs;
     }
 
-    /** By the numbers of the messages. */
+    /** Returns the target queues by message id. */
     Map<Long, Queue> targets() {
         return targets;
     }
@@ -106,7 +106,7 @@ final class MoveBatch {
         return skipped;
     }
 
-    /** Why the last one was skipped. */
+    /** Returns why the most recently skipped message was skipped. */
     String problem() {
         return problem;
     }

@@ -9,17 +9,23 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The moves of this leadership that run, and the last that ended, of each tenant. */
+/** Tracks each tenant's running and recently finished moves during the current leadership term. */
 final class Moves {
-    /** Each may hold a page in memory. */
+    /** The maximum number of running moves. Each may hold a page in memory. */
     private static final int RUNNING_MAX = 8;
 
-    /** For each tenant but the default one, so that none keeps the others from theirs. */
+    /**
+     * The maximum number of running moves for each tenant other than the default one, so that no tenant can block the
+     * others.
+     */
     private static final int RUNNING_OF_TENANT_MAX = 2;
 
     private static final int ENDED_MAX = 50;
 
-    /** Not by name: a tenant that takes the name of a deleted one begins without its moves. */
+    /**
+     * Keyed by tenant instance rather than name, so that a tenant that reuses the name of a deleted one does not
+     * inherit its moves.
+     */
     private final Map<TenantUsage, ArrayDeque<RunningMove>> newestFirst = new HashMap<>();
 
     synchronized void start(RunningMove move, TenantUsage tenant) {

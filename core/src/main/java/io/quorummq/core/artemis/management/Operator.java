@@ -15,10 +15,10 @@ import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.Queue;
 
 /**
- * The queues that one credential may use.
+ * Determines which queues one credential may manage.
  *
- * @param account its id; empty for this process itself
- * @param tenant whose queues alone it works on; empty for all
+ * @param account the credential's id, or empty for this process itself
+ * @param tenant the tenant that access is restricted to, or empty for all tenants
  */
 record Operator(
         ActiveMQServer server,
@@ -33,7 +33,7 @@ record Operator(
                 .map(Binding::getBindable)
                 .filter(Queue.class::isInstance)
                 .map(Queue.class::cast)
-                // whoever knows the name of a temporary queue may use it
+                // Only managers see temporary queues, because anyone who knows the name of one can use it.
                 .filter(queue -> isOfClients(queue)
                         && (queue.isTemporary() ? isManager && reaches(queue.getAddress()) : sees(queue.getAddress())));
     }
@@ -42,9 +42,9 @@ record Operator(
         return !queue.isInternalQueue() && InternalQueues.of(queue.getName()).isEmpty();
     }
 
-    /** The queue that this parameter names, to do this with it. */
+    /** Returns the queue named by a request parameter, after checking the given permission on it. */
     Queue queue(String parameter, String name, Permission permission) {
-        // a tenant's temporary queues have no prefix, nor need those of broker.xml
+        // A tenant's temporary queues have no tenant prefix, and queues declared in broker.xml may not have one either.
         var queue = find(name)
                 .or(() -> tenant.flatMap(own -> find(own.nameOf(name))))
                 .orElseThrow(() -> CmqError.QUEUE_NOT_FOUND.because(parameter, name));
@@ -74,7 +74,7 @@ record Operator(
         return tenant.isEmpty() || tenant.get().equals(tenants.owners().of(address.toString()));
     }
 
-    /** Whether this user belongs to the tenant. */
+    /** Returns whether the user belongs to the tenant. */
     boolean knows(String user) {
         return tenant.isEmpty() || tenant.get().equals(permissions.tenantOf(user));
     }

@@ -18,7 +18,7 @@ import org.apache.activemq.artemis.core.server.ServerConsumer;
 import org.apache.activemq.artemis.core.server.ServerSession;
 import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 
-/** The clients of an engine. */
+/** Lists the client connections and consumers of an engine. */
 record Peers(ActiveMQServer server, Operator operator) {
     List<ConnectionFigures> connections() {
         var sessions = server.getSessions().stream().collect(Collectors.groupingBy(ServerSession::getConnectionID));
@@ -39,7 +39,10 @@ record Peers(ActiveMQServer server, Operator operator) {
                 sessions.stream().mapToInt(ServerSession::getConsumerCount).sum());
     }
 
-    /** All CMQ callers are one, while any of them waits or has a lease. */
+    /**
+     * Lists the consumers of a queue. All CMQ callers appear as a single consumer while any of them is waiting or holds
+     * a lease.
+     */
     List<ConsumerFigures> consumers(Queue queue) {
         var consumers = new ArrayList<ConsumerFigures>();
         var all = queue.getConsumers();

@@ -23,13 +23,19 @@ import org.apache.activemq.artemis.core.server.Queue;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Moves a batch, waits until that is durable and its rate allows the next, and so on. No thread waits meanwhile. */
+/**
+ * Executes a move in batches. After each batch it waits until the batch is durable and the rate limit allows the next
+ * one, without blocking a thread.
+ */
 final class RunningMove {
     private static final Logger LOG = LoggerFactory.getLogger(RunningMove.class);
     private static final int BATCH_MAX = 500;
     private static final int BATCHES_PER_SECOND = 10;
 
-    /** Looks into memory that find nothing, before pages are searched or the move ends: the queue may be about to read more. */
+    /**
+     * The number of scans of memory that must find nothing before pages are searched or the move ends, because the
+     * queue may be about to read more messages.
+     */
     private static final int EMPTY_LOOKS = 3;
 
     private final Move.Request request;
@@ -40,7 +46,10 @@ final class RunningMove {
     private final Backlog backlog;
     private final MessageSelector selector;
 
-    /** Greater than the numbers of all messages that were there: what fails again at once would go round for ever. */
+    /**
+     * The id of the move, which is greater than the ids of all messages present at its start. Newer messages are
+     * excluded, or a message that fails again immediately would be moved forever.
+     */
     private final long id;
 
     private final long started;
@@ -55,7 +64,7 @@ final class RunningMove {
     private volatile Move progress;
     private volatile boolean isCancelled;
 
-    /** Refuses what cannot begin. */
+    /** Creates the move, and throws if the request is invalid or not permitted. */
     RunningMove(Move.Request request, Operator operator, Transfers transfers, LongSupplier nanoTime) {
         this.request = request;
         this.operator = operator;
@@ -69,7 +78,10 @@ final class RunningMove {
         this.progress = as(State.RUNNING);
     }
 
-    /** Before each batch too: queues and permissions may be gone. */
+    /**
+     * Validates the queues and permissions and returns the source queue. Also called before each batch, because they
+     * may have changed.
+     */
     private static Queue checkedSource(Move.Request request, Operator operator) {
         var queue = operator.queue("queueName", request.queue(), Permission.RECEIVE);
         if (request.kind() == Move.Kind.MOVE
@@ -108,7 +120,7 @@ final class RunningMove {
     private CompletionStage<Integer> moveBatch() throws Exception {
         if (source instanceof GateQueue gate
                 && (gate.isClosed() || gate.clearing().clearedBelow() > id)) {
-            isCancelled = true; // whoever empties it goes through its pages on another thread
+            isCancelled = true; // The purge or deletion iterates over the queue's pages on another thread.
         }
         if (isCancelled) {
             return CompletableFuture.completedFuture(0);
@@ -159,7 +171,7 @@ final class RunningMove {
 
     private void noteMoved(int count, long begun) {
         moved += count;
-        source.deliverAsync(); // there is room for what lies on pages
+        source.deliverAsync(); // The move has freed memory for paged messages.
         if (left() == 0 || (!hasPages && emptyLooks >= EMPTY_LOOKS)) {
             end(State.DONE);
         } else if (isCancelled) {

@@ -33,9 +33,12 @@ import org.apache.activemq.artemis.core.server.impl.RoutingContextImpl;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.core.transaction.impl.TransactionImpl;
 
-/** Stores messages in one queue, past the diverts, filters and other queues of its address, and takes them out of another. */
+/**
+ * Stores messages directly in a target queue, bypassing the diverts, filters and other queues of its address, and
+ * removes them from a source queue.
+ */
 record Transfers(ActiveMQServer server, Room room, InstantSource clock) {
-    /** Completes when it is durable. */
+    /** Stores a new message in the queue. The result completes when the message is durable. */
     CompletionStage<MessageId> put(Queue target, String body) throws Exception {
         var id = new MessageId(server.getStorageManager().generateID());
         var message = MessageMapper.stored(
@@ -59,10 +62,12 @@ record Transfers(ActiveMQServer server, Room room, InstantSource clock) {
     }
 
     /**
-     * Moves all in one transaction; completes with their number when that is durable. What is refused is where it was.
+     * Moves the messages in one transaction. The result completes with their number when the move is durable. If the
+     * move is rejected, the messages stay where they were.
      *
-     * @param targets by the numbers of the messages; one that has none is deleted
-     * @param areUnread whether they lie on a page that the queue has not come to; else they were taken out of its memory
+     * @param targets the target queues by message id; a message without a target is deleted
+     * @param areUnread whether the messages are on a page that the queue has not read yet; otherwise they were
+     *     taken from its memory
      */
     CompletionStage<Integer> move(
             Queue source, List<MessageReference> refs, Map<Long, Queue> targets, boolean areUnread, String user)
@@ -116,7 +121,7 @@ record Transfers(ActiveMQServer server, Room room, InstantSource clock) {
         }
     }
 
-    /** Refuses with 4400/10230 what is larger than the queue allows. */
+    /** Rejects a message that is larger than the queue allows with error 4400/10230. */
     static void requireSize(Queue target, Message message) {
         rulesOf(target).ifPresent(rules -> BodyRule.check(rules, message));
     }
@@ -146,7 +151,8 @@ record Transfers(ActiveMQServer server, Room room, InstantSource clock) {
         message.setAddress(target.getAddress());
         message.setRoutingType(target.getRoutingType());
         message.reencode();
-        // its duplicate id is known there from the first time
+        // Disable duplicate detection, because the target already knows the message's duplicate id from the original
+        // send.
         var context = new RoutingContextImpl(tx)
                 .setRoutingType(target.getRoutingType())
                 .setDuplicateDetection(false);

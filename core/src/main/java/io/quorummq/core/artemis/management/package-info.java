@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** Shows operators the queues of every name, and moves their messages. */
+/** Management operations on queues with arbitrary names: listing them, and browsing and moving their messages. */
 @NullMarked
 package io.quorummq.core.artemis.management;
 

@@ -14,9 +14,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps bodies out of memory that could end the node. The body of a large message is a file of any length; clients of the sender's
- * protocol get it piece by piece, for all others it is read whole. One that is too large for that stays in its queue, where it lets
- * the others pass and waits for a client that can take it.
+ * Prevents message bodies that could exhaust the heap from being loaded into memory. The body of a large message is a
+ * file of arbitrary length. It is streamed to clients of the producer's protocol, but must be read in full for all
+ * others. A message that is too large for that stays in its queue, without blocking other messages, until a suitable
+ * client consumes it.
  */
 public final class BodySize implements ActiveMQServerMessagePlugin {
     private static final Logger LOG = LoggerFactory.getLogger(BodySize.class);
@@ -25,7 +26,7 @@ public final class BodySize implements ActiveMQServerMessagePlugin {
 
     private final long heapBytes;
 
-    /** Marks a message that the log has named already. */
+    /** Marks a message that has already been logged. */
     private enum Named {
         IN_LOG
     }
@@ -34,23 +35,28 @@ public final class BodySize implements ActiveMQServerMessagePlugin {
         heapBytes = budget.heapBytes();
     }
 
-    /** The largest body for a CMQ caller. As text, as JSON and as bytes it takes several times its size. */
+    /**
+     * Returns the maximum body size for a CMQ caller. A body takes several times its size, because it is held as text,
+     * as JSON and as bytes.
+     */
     private long cmqBytesMax() {
         return Math.min(CMQ_BYTES_MAX, heapBytes / 64);
     }
 
-    /** The largest body for a client of another protocol than the sender's. */
+    /** Returns the maximum body size for a client whose protocol differs from the producer's. */
     public long convertedBytesMax() {
         return heapBytes / 8;
     }
 
-    /** What reading the body would bring into memory, as far as it is not there already. */
+    /** Returns how much additional memory reading the message's body would take. */
     public static long of(Message message) {
         var stored = message.isLargeMessage() ? message.getWholeMessageSize() : 0;
         return message instanceof ICoreMessage core ? Math.max(stored, inflated(core)) : stored;
     }
 
-    /** Of a body that its sender has compressed: what the sender says, for which Artemis makes room. */
+    /**
+     * Returns the uncompressed size that the producer declared for a compressed body, which is what Artemis allocates.
+     */
     private static long inflated(ICoreMessage message) {
         return Boolean.TRUE.equals(message.getObjectProperty(Message.HDR_LARGE_COMPRESSED))
                         && message.getObjectProperty(Message.HDR_LARGE_BODY_SIZE) instanceof Number size
@@ -58,12 +64,12 @@ public final class BodySize implements ActiveMQServerMessagePlugin {
                 : 0;
     }
 
-    /** Whether a CMQ caller may get the message. */
+    /** Returns whether the message is small enough for a CMQ caller. */
     public boolean fitsCmq(MessageReference ref) {
         return fits(ref, cmqBytesMax(), "CMQ callers");
     }
 
-    /** Whether no more messages should be given to the CMQ caller who gets bodies of this size. */
+    /** Returns whether a CMQ response with bodies of this total size is full and should get no more messages. */
     public boolean fillAnswer(long bytes) {
         return bytes > cmqBytesMax() / 2;
     }

@@ -16,14 +16,17 @@ import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessage;
 import org.apache.activemq.artemis.protocol.amqp.converter.AMQPMessageSupport;
 
-/** The times that a message became a dead letter, which it carries along: a line each, with time, attempts, queue and reason between tabs. */
+/**
+ * Records on a message each time that it was dead-lettered. The history has one line per event, with the time,
+ * attempts, queue and reason separated by tabs.
+ */
 public final class DeadLetterHistory {
     private static final SimpleString PROPERTY = SimpleString.of("_AMQ_DEAD_LETTER_HISTORY");
     private static final int EVENTS_MAX = 10;
     private static final int TEXT_LENGTH_MAX = 200;
     private static final Pattern LINE = Pattern.compile("([0-9]{1,18})\t([0-9]{1,9})\t([^\t]{0,201})\t(.{0,201})");
 
-    /** What makes a message a dead letter. */
+    /** The properties that mark a message as a dead letter. */
     private static final List<SimpleString> MARKS = List.of(
             Message.HDR_ORIGINAL_QUEUE,
             Message.HDR_ORIGINAL_ADDRESS,
@@ -34,7 +37,10 @@ public final class DeadLetterHistory {
 
     private DeadLetterHistory() {}
 
-    /** The oldest first. What Artemis moves by itself, and what the first release did, has its marks and no line. */
+    /**
+     * Returns the events, oldest first. Messages that Artemis itself or the first release dead-lettered have the marker
+     * properties but no history line, so their event is derived from the properties.
+     */
     public static List<DeadLetterEvent> of(Message message) {
         var events = Objects.toString(message.getBrokerProperty(PROPERTY), "")
                 .lines()
@@ -53,19 +59,22 @@ public final class DeadLetterHistory {
         return events;
     }
 
-    /** When a dead letter became one, in milliseconds. */
+    /** Returns when the message was dead-lettered, in milliseconds. */
     public static long since(Message letter) {
         return letter.getBrokerProperty(Message.HDR_ACTUAL_EXPIRY_TIME) instanceof Long expired
                 ? expired
                 : MessageMapper.enqueuedMillis(letter);
     }
 
-    /** Gives a copy the history of its original, which that of a large AMQP message lacks, and one more event. */
+    /**
+     * Writes the original's history, plus one more event, to the copy. The copy of a large AMQP message does not
+     * inherit the history.
+     */
     public static void add(Message original, Message copy, DeadLetterEvent event) {
         write(copy, Stream.concat(of(original).stream(), Stream.of(event)).toList());
     }
 
-    /** Has a copy be no dead letter any more; it keeps its history. */
+    /** Removes the dead-letter markers from a copy while keeping its history. */
     public static void revive(Message original, Message copy) {
         var events = of(original);
         if (events.isEmpty()) {

@@ -32,8 +32,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The body of a message of any protocol as the text that CMQ hands out. Text stays text; bytes are text if they are UTF-8,
- * else Base64; maps, streams and lists are JSON. No message is without a body, however strange it is.
+ * The body of a message of any protocol, as the text that the CMQ API returns. Text is unchanged, bytes become text if
+ * they are valid UTF-8 and Base64 otherwise, and maps, streams and lists become JSON. Every message yields a body,
+ * however unusual its content.
  */
 public record MessageBody(String text, boolean isBase64) {
     private static final Logger LOG = LoggerFactory.getLogger(MessageBody.class);
@@ -80,7 +81,10 @@ public record MessageBody(String text, boolean isBase64) {
         return new MessageBody(isPlain(value) ? value.toString() : JsonText.of(value), false);
     }
 
-    /** Whether the text of the value says what it is; proton-j's decimals, for one, do not know it. */
+    /**
+     * Returns whether the value's string form represents its content. That is not the case for proton-j's decimals, for
+     * example.
+     */
     private static boolean isPlain(Object value) {
         return !(value instanceof Map
                 || value instanceof List
@@ -103,7 +107,7 @@ public record MessageBody(String text, boolean isBase64) {
     // --- core --------------------------------------------------------------------------------------------------------
 
     private static MessageBody ofCore(ICoreMessage message) {
-        // inflated, where the client compressed it
+        // The buffer is decompressed if the client compressed the body.
         var buffer = message.getDataBuffer();
         if (message.getType() != Message.OBJECT_TYPE) {
             CoreEncoding.checkBody(message.getType(), buffer);
@@ -148,7 +152,7 @@ public record MessageBody(String text, boolean isBase64) {
 
     // --- bytes -------------------------------------------------------------------------------------------------------
 
-    /** Bytes that are UTF-8 are text; others travel as Base64, and say so. */
+    /** Decodes the bytes as UTF-8 text, or returns them as Base64 if they are not valid UTF-8. */
     private static MessageBody ofBytes(byte[] bytes) {
         try {
             var text = StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes));
@@ -158,7 +162,7 @@ public record MessageBody(String text, boolean isBase64) {
         }
     }
 
-    /** What is left for a message whose body does not keep to its own type. */
+    /** Returns the raw encoding as Base64. This is the fallback for a body that does not match its declared type. */
     private static MessageBody encoded(Message message) {
         if (message instanceof AMQPMessage amqp) {
             return base64(BodySections.read(amqp, MessageBody::remaining));

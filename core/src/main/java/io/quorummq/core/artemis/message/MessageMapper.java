@@ -30,17 +30,23 @@ import org.apache.qpid.proton.amqp.messaging.Header;
 import org.apache.qpid.proton.amqp.messaging.Properties;
 
 /**
- * What a message of one protocol is in another. CMQ bodies are stored as AMQP text messages: half the size of core ones,
- * and every JMS client reads them as a TextMessage.
+ * Maps between CMQ messages and stored Artemis messages. CMQ bodies are stored as AMQP text messages, which are half
+ * the size of core ones and which every JMS client reads as a TextMessage.
  */
 public final class MessageMapper {
     private static final SimpleString ENQUEUED = EnqueueStamp.PROPERTY;
 
-    /** The id that CMQ callers see where it is not the number of the stored message, after the number that it replaces. */
+    /**
+     * The property that holds the id that CMQ callers see, if it differs from the internal id. Its value is the
+     * internal id followed by the visible one.
+     */
     private static final SimpleString MESSAGE_ID =
             SimpleString.of(MessageUtil.CONNECTION_ID_PROPERTY_NAME + "_QMQ_MESSAGE_ID");
 
-    /** Beside Artemis' {@code _AMQ_ORIG_QUEUE}; AMQP receivers see both as annotations that begin with {@code x-opt-}. */
+    /**
+     * The property that holds the dead-letter reason, alongside Artemis' {@code _AMQ_ORIG_QUEUE}. AMQP consumers see
+     * both as annotations with the prefix {@code x-opt-}.
+     */
     static final SimpleString DEAD_LETTER_REASON = SimpleString.of("_AMQ_DEAD_LETTER_REASON");
 
     private static final SimpleString OPENWIRE_ID = SimpleString.of(OpenWire.MESSAGE_ID);
@@ -50,7 +56,7 @@ public final class MessageMapper {
 
     private MessageMapper() {}
 
-    /** The stored form of what a CMQ caller sends; receivers see it under the id shown. */
+    /** Creates the stored form of a message from a CMQ caller. Receivers see it under the id {@code shown}. */
     public static Message stored(NewMessage message, long id, MessageId shown, SimpleString address, long now) {
         Map<Symbol, Object> annotations = new HashMap<>();
         if (!message.delay().isZero()) {
@@ -65,7 +71,10 @@ public final class MessageMapper {
         return stored;
     }
 
-    /** The form of what a CMQ caller publishes to the topic at this address, with what its subscribers may filter by. */
+    /**
+     * Creates the stored form of a message that a CMQ caller publishes to the topic at this address, including the
+     * properties that subscribers can filter on.
+     */
     public static Message published(
             String body, long id, SimpleString address, Map<String, Object> properties, long now) {
         var published = text(body, id, new MessageId(id), new HashMap<>(), properties, now);
@@ -74,7 +83,7 @@ public final class MessageMapper {
         return published;
     }
 
-    @SuppressWarnings("JavaUtilDate") // what proton-j takes
+    @SuppressWarnings("JavaUtilDate") // proton-j requires java.util.Date.
     private static Message text(
             String body,
             long id,
@@ -101,13 +110,16 @@ public final class MessageMapper {
                 new AmqpValue(body));
     }
 
-    /** Has CMQ callers see the message, which is stored under this number, under another id. */
+    /** Sets the id that CMQ callers see for a message that is stored under a different internal id. */
     public static void show(Message message, long id, MessageId shown) {
         var ids = ByteBuffer.allocate(2 * Long.BYTES).putLong(id).putLong(shown.value());
         message.putExtraBytesProperty(MESSAGE_ID, ids.array());
     }
 
-    /** The id of a message as CMQ callers see it; that of a copy is its own number, whatever it brought along. */
+    /**
+     * Returns the id that CMQ callers see. A copy is identified by its own internal id, regardless of any id that it
+     * inherited.
+     */
     public static MessageId shownId(Message message, long id) {
         byte[] noted;
         try {
@@ -122,7 +134,7 @@ public final class MessageMapper {
         return ids.getLong() == id ? new MessageId(ids.getLong()) : new MessageId(id);
     }
 
-    /** The id that the client which sent the message shows; may be empty. */
+    /** Returns the message id as the producing client displays it, which may be empty. */
     public static String sentId(Message message) {
         if (message.getObjectProperty(OPENWIRE_ID) instanceof SimpleString id) {
             return id.toString();
@@ -134,16 +146,20 @@ public final class MessageMapper {
         return Objects.toString(id, "");
     }
 
-    /** Notes the enqueue time by the cluster's clock; the time in a message's own header is its sender's. */
+    /**
+     * Records the enqueue time according to the cluster clock. The timestamp in the message header comes from the
+     * producer.
+     */
     public static void stamp(Message message, long now) {
         message.putExtraBytesProperty(
                 ENQUEUED, ByteBuffer.allocate(Long.BYTES).putLong(now).array());
     }
 
     /**
-     * Removes the time of another queue, which a core client that sends on what it received brings along.
+     * Removes the enqueue time of a previous queue, which is still present when a core client forwards a received
+     * message.
      *
-     * @return whether there was one
+     * @return whether the message had an enqueue time
      */
     public static boolean removeStamp(Message message) {
         if (!message.containsProperty(ENQUEUED)) {
@@ -153,7 +169,7 @@ public final class MessageMapper {
         return true;
     }
 
-    /** When the message was enqueued, or 0 if neither we nor its sender noted it. */
+    /** Returns when the message was enqueued, or 0 if neither the broker nor the producer recorded a time. */
     public static long enqueuedMillis(Message message) {
         byte[] noted;
         try {
@@ -166,23 +182,23 @@ public final class MessageMapper {
                 : ByteBuffer.wrap(noted).getLong();
     }
 
-    /** When the message was to be delivered first, or 0 if at once. */
+    /** Returns the scheduled delivery time, or 0 if the message is not delayed. */
     public static long dueMillis(Message message) {
         var due = message.hasScheduledDeliveryTime() ? message.getScheduledDeliveryTime() : null;
         return due == null ? 0 : due;
     }
 
-    /** When the message came to its queue, or was due there; 0 if nobody noted it. */
+    /** Returns the later of the enqueue time and the scheduled delivery time, or 0 if neither was recorded. */
     public static long producedMillis(Message message) {
         return Math.max(enqueuedMillis(message), dueMillis(message));
     }
 
-    /** Notes why a queue gave the message up. */
+    /** Records why the message was dead-lettered. */
     public static void noteDeadLetter(Message message, String reason) {
         message.setBrokerProperty(DEAD_LETTER_REASON, SimpleString.of(reason));
     }
 
-    /** Where the message was before, if a queue gave it up. */
+    /** Returns the source queue and the reason if the message is a dead letter. */
     public static Optional<DeadLetter> deadLetter(Message message) {
         var queue = message.getBrokerProperty(Message.HDR_ORIGINAL_QUEUE);
         if (queue == null) {
@@ -191,18 +207,18 @@ public final class MessageMapper {
         var reason = message.getBrokerProperty(DEAD_LETTER_REASON);
         var isExpired = message.getBrokerProperty(Message.HDR_ACTUAL_EXPIRY_TIME) != null;
         if (reason == null && !isExpired && !isOfAddress(message, queue)) {
-            return Optional.empty(); // a divert's copy, which names the divert there
+            return Optional.empty(); // This is a divert's copy, whose original queue property names the divert.
         }
         return Optional.of(
                 new DeadLetter(queue.toString(), reason != null ? reason.toString() : isExpired ? "expired" : ""));
     }
 
-    /** Whether a queue of this name has the address that the message came from. */
+    /** Returns whether the queue name equals the message's original address. */
     private static boolean isOfAddress(Message message, Object queue) {
         return queue.toString().equals(String.valueOf(message.getBrokerProperty(Message.HDR_ORIGINAL_ADDRESS)));
     }
 
-    /** What a CMQ receive hands out of this message under this lease. */
+    /** Builds the result of a CMQ receive for a message and its lease. */
     public static Delivery delivery(MessageReference ref, Lease lease) {
         var message = ref.getMessage();
         var body = MessageBody.of(message);

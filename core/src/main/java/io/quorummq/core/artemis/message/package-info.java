@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** What is stored as a message, and what callers of another protocol read in it. */
+/** The stored form of messages, and how it is presented to clients of other protocols. */
 @NullMarked
 package io.quorummq.core.artemis.message;
 

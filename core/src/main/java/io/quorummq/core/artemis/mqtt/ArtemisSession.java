@@ -18,7 +18,7 @@ import org.apache.activemq.artemis.core.server.ServerSession;
 import org.apache.activemq.artemis.core.server.impl.ServerSessionImpl;
 import org.apache.activemq.artemis.utils.actors.Actor;
 
-/** Gives access to the state that Artemis keeps for one MQTT connection and shows only to its own package. */
+/** Provides access to the package-private state that Artemis keeps for one MQTT connection. */
 final class ArtemisSession {
     /** The expiry interval with which Artemis keeps a session when its connection ends. */
     static final int NEVER_EXPIRES = -1;
@@ -36,8 +36,8 @@ final class ArtemisSession {
     private final Actor<MqttMessage> actor;
     private final List<FailureListener> cleanup;
 
-    /** Takes over a connection that has just been created. */
-    @SuppressWarnings("unchecked") // as Artemis declares it
+    /** Wraps a connection that has just been created and takes over its cleanup. */
+    @SuppressWarnings("unchecked") // The cast matches the field's declaration in Artemis.
     ArtemisSession(MQTTProtocolHandler handler, MQTTConnection connection) {
         this.session = (MQTTSession) SESSION.get(handler);
         this.actor = (Actor<MqttMessage>) ACTOR.get(handler);
@@ -62,7 +62,7 @@ final class ArtemisSession {
         return (MQTTSessionState) STATE.get(session);
     }
 
-    /** Exists once Artemis has accepted CONNECT. */
+    /** Returns the server session, which exists once Artemis has accepted CONNECT. */
     ServerSessionImpl serverSession() {
         return (ServerSessionImpl) SERVER_SESSION.get(session);
     }
@@ -71,24 +71,27 @@ final class ArtemisSession {
         return session.getVersion() == MQTTVersion.MQTT_5;
     }
 
-    /** Must precede CONNECT. */
+    /** Replaces the delivery callback. Must be called before Artemis processes CONNECT. */
     void deliverThrough(MQTTSessionCallback callback) {
         CALLBACK.set(session, callback);
     }
 
-    /** Processes the packet after all that have been received. */
+    /** Queues the packet to be processed after all packets received so far. */
     void enqueue(MqttMessage packet) {
         actor.act(packet);
     }
 
-    /** Keeps the consumers open until {@link #stop}, so that acknowledgements that precede the end of a connection count. */
+    /**
+     * Keeps the consumers open until {@link #stop}, so that acknowledgements received before the connection closed
+     * still take effect.
+     */
     void deferCleanup() {
         connection.setFailureListeners(connection.getFailureListeners().stream()
                 .filter(listener -> !(listener instanceof ServerSession))
                 .toList());
     }
 
-    /** Artemis never tells the close listeners of an MQTT connection that it has closed. */
+    /** Notifies the connection's close listeners, which Artemis never does for an MQTT connection. */
     void notifyClosed() {
         connection.removeCloseListeners().forEach(CloseListener::connectionClosed);
     }

@@ -24,16 +24,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Processes the packets of one MQTT connection, and then its end, one at a time. Artemis still sets up the connection, creates the
- * consumers and encodes messages; everything that must be durable before it is acknowledged is handled here.
+ * Processes the packets of one MQTT connection, followed by its closure, one at a time. Artemis still sets up the
+ * connection, creates the consumers and encodes messages; this class handles everything that must be durable before it
+ * is acknowledged.
  */
 final class ClientHandler extends MQTTProtocolHandler {
     private static final Logger LOG = LoggerFactory.getLogger(ClientHandler.class);
 
-    /** Follows the last packet of a connection. */
+    /** The marker that is queued after the last packet of a connection. */
     private static final MqttMessage END = new MqttMessage(null);
 
-    /** Lets a client that is still sending a packet read why it is rejected, before the connection is reset. */
+    /**
+     * The delay before the connection is reset, which lets a client that is still sending a packet read why it was
+     * rejected.
+     */
     private static final Duration LINGER = Duration.ofSeconds(1);
 
     private final ActiveMQServer server;
@@ -68,7 +72,7 @@ final class ClientHandler extends MQTTProtocolHandler {
         } else if (packet.decoderResult().isFailure()) {
             artemis().enqueue(packet);
         } else {
-            // Noted at once, because the client may connect again before this packet is processed.
+            // Record the disconnect immediately, because the client may reconnect before this packet is processed.
             if (packet.fixedHeader().messageType() == MqttMessageType.DISCONNECT) {
                 discardsWill = Packets.reasonCode(packet) == MQTTReasonCodes.NORMAL_DISCONNECTION;
                 hasDisconnected = true;
@@ -132,7 +136,7 @@ final class ClientHandler extends MQTTProtocolHandler {
         engine.sessions().connect(request, this, protocol.isAllowLinkStealing(), session -> attach(session, request));
     }
 
-    /** Completes CONNECT, for a session that is locked and has no other connection. */
+    /** Completes CONNECT. The session must be locked and have no other connection. */
     private void attach(ClientSession session, ConnectRequest request) throws Exception {
         var artemis = artemis();
         var deliveries = new Deliveries(server, artemis, writer(), session, protocol);
@@ -161,7 +165,8 @@ final class ClientHandler extends MQTTProtocolHandler {
             dispatch(packet, current);
         } else if (packet instanceof MqttPublishMessage publish
                 && publish.fixedHeader().qosLevel() == MqttQoS.AT_MOST_ONCE) {
-            // The client has connected again. It repeats what was not acknowledged, but not these messages.
+            // The client has reconnected. It resends unacknowledged messages, but not QoS 0 ones, so publish this one
+            // now.
             current.publisher().publish(publish);
         }
     }
@@ -219,7 +224,7 @@ final class ClientHandler extends MQTTProtocolHandler {
         }
     }
 
-    /** Receives what Artemis wants to send. */
+    /** Intercepts the packets that Artemis sends to the client. */
     @Override
     protected void sendToClient(MqttMessage packet) {
         var current = attachment;
@@ -235,12 +240,12 @@ final class ClientHandler extends MQTTProtocolHandler {
         }
     }
 
-    /** Whether the client may still be using this connection. */
+    /** Returns whether the client may still be using this connection. */
     boolean isInUse() {
         return !hasDisconnected && !isRejected && writer().isOpen();
     }
 
-    /** Ends this connection because its client id has connected again. The caller has locked the session. */
+    /** Closes this connection because its client id has connected again. The caller must hold the session's lock. */
     void takeOver() throws Exception {
         writer().disconnectNow(MQTTReasonCodes.SESSION_TAKEN_OVER);
         detach();
@@ -267,10 +272,10 @@ final class ClientHandler extends MQTTProtocolHandler {
         return Objects.requireNonNull(link).writer();
     }
 
-    /** What exists from the first byte on. */
+    /** The state that exists as soon as the connection is opened. */
     private record Link(ArtemisSession artemis, PacketWriter writer) {}
 
-    /** What exists once the connection has a session. */
+    /** The state that exists once the connection has a session. */
     private record Attachment(
             ClientSession session, Publisher publisher, Deliveries deliveries, Subscriber subscriber) {}
 }

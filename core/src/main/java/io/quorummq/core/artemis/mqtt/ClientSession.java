@@ -8,8 +8,9 @@ import org.apache.activemq.artemis.core.persistence.impl.journal.OperationContex
 import org.jspecify.annotations.Nullable;
 
 /**
- * The session of one client id, and the lock for it. All its writes use one operation context, whichever connection causes them,
- * so a response on a new connection also waits for the writes of the previous one.
+ * The MQTT session of one client id, which also serves as its lock. All of its writes use one operation context,
+ * regardless of which connection causes them, so a response on a new connection also waits for the writes of the
+ * previous one.
  */
 final class ClientSession {
     private final String clientId;
@@ -17,13 +18,16 @@ final class ClientSession {
     private final IncomingPackets incoming;
     private final OutgoingPackets outgoing;
 
-    /** Null before the session has begun and after it has ended. Changed under the lock, as the fields below are. */
+    /**
+     * The session state, or null before the session has begun and after it has ended. This field and those below are
+     * changed only under the lock.
+     */
     volatile @Nullable SessionRecord state;
 
     volatile long recordId = SessionJournal.NO_RECORD;
     volatile boolean hasSubscriptions;
 
-    /** Whether the record still says that the client is connected, which it was to the previous leader. */
+    /** Whether the stored record still marks the client as connected, as it was to the previous leader. */
     volatile boolean awaitsClient;
 
     /** Whether the {@link SubscriptionStore} has an entry for this client id, which may be empty. */
@@ -32,7 +36,7 @@ final class ClientSession {
     @Nullable
     ClientHandler connection;
 
-    /** The publisher of the connection that left the pending will. */
+    /** The publisher of the connection that registered the pending will. */
     @Nullable
     Publisher willPublisher;
 
@@ -65,7 +69,7 @@ final class ClientSession {
         return outgoing;
     }
 
-    /** Whether the session outlives its connection. */
+    /** Returns whether the session outlives its connection. */
     boolean isPersistent() {
         var current = state;
         return current != null && !current.expiry().isZero();
@@ -79,12 +83,15 @@ final class ClientSession {
         state = Objects.requireNonNull(state).withExpiry(interval);
     }
 
-    /** Runs a step with the lock, in the operation context of this session. */
+    /** Runs a step while holding the lock, in the operation context of this session. */
     synchronized void locked(Step step) throws Exception {
         inContext(step);
     }
 
-    /** For threads that deliver messages: closing a consumer waits for them while it holds the lock. */
+    /**
+     * Runs a step in the operation context without taking the lock. Delivery threads must use this, because closing a
+     * consumer waits for them while holding the lock.
+     */
     void inContext(Step step) throws Exception {
         var previous = OperationContextImpl.getContext();
         OperationContextImpl.setContext(context);

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 final class ClientSessions {
     private static final Logger LOG = LoggerFactory.getLogger(ClientSessions.class);
 
-    /** Artemis' state of a session keeps its last connection reachable. */
+    /** The estimated memory of an idle session. Artemis' session state keeps its last connection reachable. */
     private static final int IDLE_SESSION_BYTES = 8192;
 
     private static final int CLIENT_ID_CHARACTERS_MAX = 100;
@@ -36,7 +36,11 @@ final class ClientSessions {
     private final long idleMax;
     private final Map<String, ClientSession> sessions = new ConcurrentHashMap<>();
 
-    /** @param idleBytesMax the memory for sessions that have no connection, no subscription and no pending will */
+    /**
+     * Creates the session manager.
+     *
+     * @param idleBytesMax the memory for sessions that have no connection, no subscription and no pending will
+     */
     ClientSessions(
             ActiveMQServer server,
             SessionJournal journal,
@@ -54,7 +58,10 @@ final class ClientSessions {
         this.idleMax = Math.max(1, idleBytesMax / IDLE_SESSION_BYTES);
     }
 
-    /** A client that was connected to the previous leader has the time of its keep alive to connect to this one. */
+    /**
+     * Loads the stored sessions. A client that was connected to the previous leader has its keep-alive period to
+     * reconnect.
+     */
     void load() throws Exception {
         var now = clock.millis();
         for (var session : journal.restore(this::create)) {
@@ -83,7 +90,7 @@ final class ClientSessions {
     }
 
     /**
-     * Gives an authenticated connection its session.
+     * Attaches an authenticated connection to its session.
      *
      * @param mayTakeOver whether the connection may replace one that is in use
      * @param attach completes the connection while the session is locked
@@ -149,7 +156,7 @@ final class ClientSessions {
         journal.save(session);
     }
 
-    /** The session is locked. */
+    /** Stores the session's subscriptions. The caller must hold the session's lock. */
     void storeSubscriptions(ClientSession session, MQTTSessionState state) throws Exception {
         session.hasSubscriptions = !state.getSubscriptionsPlusID().isEmpty();
         if (session.hasSubscriptions || session.isInSubscriptionStore) {
@@ -161,7 +168,7 @@ final class ClientSessions {
         }
     }
 
-    /** The session is locked. */
+    /** Discards the session's will. The caller must hold the session's lock. */
     void discardWill(ClientSession session) throws Exception {
         var state = Objects.requireNonNull(session.state);
         if (state.will() != null) {
@@ -171,9 +178,9 @@ final class ClientSessions {
     }
 
     /**
-     * Notes the end of a connection. The session is locked.
+     * Records that the connection has closed. The caller must hold the session's lock.
      *
-     * @param willPublisher null if the client has discarded its will
+     * @param willPublisher the publisher for the will, or null if the client has discarded its will
      */
     void disconnected(ClientSession session, @Nullable Publisher willPublisher) throws Exception {
         var now = clock.millis();
@@ -187,7 +194,7 @@ final class ClientSessions {
         advance(session, now);
     }
 
-    /** Publishes the will and ends the session if their time has come, and stores what is left. */
+    /** Publishes the will and ends the session if they are due, and stores the remaining state. */
     private void advance(ClientSession session, long now) throws Exception {
         var state = Objects.requireNonNull(session.state);
         if (state.isWillDue(now)) {
@@ -210,7 +217,7 @@ final class ClientSessions {
         }
     }
 
-    /** The record is deleted last, so that the next leader finishes what a crash interrupts. */
+    /** Ends a session. Its record is deleted last, so that the next leader finishes the cleanup after a crash. */
     private void end(ClientSession session) throws Exception {
         subscriptions.delete(session.clientId(), session.isInSubscriptionStore);
         session.isInSubscriptionStore = false;
@@ -224,14 +231,17 @@ final class ClientSessions {
         tx.commit();
     }
 
-    /** The session is locked. */
+    /** Removes the session if it has ended. The caller must hold the session's lock. */
     void forgetIfEnded(ClientSession session) {
         if (session.state == null) {
             sessions.remove(session.clientId(), session);
         }
     }
 
-    /** Handles expired sessions, due wills and sessions from before the cluster could store them, and limits the idle ones. */
+    /**
+     * Ends expired sessions, publishes due wills, stores sessions that began before the cluster could store them, and
+     * limits the number of idle sessions.
+     */
     void scan(BooleanSupplier isClosed) {
         var now = clock.millis();
         var idle = new ArrayList<SessionRecord>();
@@ -261,7 +271,7 @@ final class ClientSessions {
         }
     }
 
-    /** Does nothing if the session has changed since it was examined. */
+    /** Runs the step under the session's lock, unless the session has changed since it was examined. */
     private void change(ClientSession session, SessionRecord examined, ClientSession.Step step) {
         try {
             session.locked(() -> {

@@ -16,11 +16,11 @@ import org.apache.activemq.artemis.core.protocol.mqtt.MQTTVersion;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a client asks for in CONNECT.
+ * The parsed contents of a client's CONNECT packet.
  *
- * @param packet the packet for Artemis: it always has a client id, and never a will
- * @param expiry how long the session is kept after its connection has ended
- * @param silenceMax after how long without a packet the client counts as disconnected
+ * @param packet the packet to pass to Artemis, which always has a client id and never a will
+ * @param expiry how long the session is kept after its connection has closed
+ * @param silenceMax the time without a packet after which the client counts as disconnected
  */
 record ConnectRequest(
         MqttConnectMessage packet,
@@ -29,7 +29,7 @@ record ConnectRequest(
         Duration silenceMax,
         @Nullable Will will) {
 
-    /** Also tells Artemis the version and the client id of the connection. */
+    /** Parses a CONNECT packet, and sets the protocol version and client id on the Artemis connection. */
     static ConnectRequest read(MqttConnectMessage connect, ArtemisSession artemis, MQTTProtocolManager protocol)
             throws PacketRejectedException {
         var header = connect.variableHeader();
@@ -93,7 +93,10 @@ record ConnectRequest(
                 : Duration.ofSeconds(Integer.toUnsignedLong(protocol.getDefaultMqttSessionExpiryInterval()));
     }
 
-    /** The acceptor's {@code serverKeepAlive} is the upper limit of the client's keep alive, and replaces zero. */
+    /**
+     * Returns the keep-alive timeout. The acceptor's {@code serverKeepAlive} caps the client's keep alive and replaces
+     * a value of zero.
+     */
     private static Duration silenceMax(MqttConnectVariableHeader header, MQTTProtocolManager protocol) {
         var seconds = header.keepAliveTimeSeconds();
         var limit = protocol.getServerKeepAlive();
@@ -104,7 +107,7 @@ record ConnectRequest(
                 (seconds == 0 ? MQTTUtil.DEFAULT_SERVER_KEEP_ALIVE : seconds) * MQTTUtil.KEEP_ALIVE_ADJUSTMENT);
     }
 
-    /** The credential; only valid after the login has succeeded. */
+    /** Returns the credential id. Valid only after authentication has succeeded. */
     String user() {
         return packet.payload().userName();
     }

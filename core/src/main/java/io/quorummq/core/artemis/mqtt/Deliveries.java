@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 final class Deliveries extends MQTTSessionCallback {
     private static final Logger LOG = LoggerFactory.getLogger(Deliveries.class);
 
-    /** Limits the messages that wait for the journal before they are sent. */
+    /** The maximum size of the messages that are waiting for journal writes before they are sent. */
     private static final long UNSENT_BYTES_MAX = 256 << 10;
 
     private final StorageManager storage;
@@ -43,13 +43,16 @@ final class Deliveries extends MQTTSessionCallback {
     private final int defaultInFlightMax;
     private final AtomicLong unsentBytes = new AtomicLong();
 
-    /** The consumers that were denied a message. Their queues do not ask again by themselves. */
+    /** The consumers that were denied credit. Their queues do not retry on their own. */
     private final Set<ServerConsumer> starved = ConcurrentHashMap.newKeySet();
 
-    /** Packets that exceed the receive maximum, because several queues found room for one more at the same time. */
+    /**
+     * The packets that exceed the receive maximum, because several queues were granted the last free slot at the same
+     * time.
+     */
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
 
-    /** The number of reasons to send nothing. The first is that the connection has not started. */
+    /** The number of outstanding pauses. It starts at one, because the connection has not started. */
     private final AtomicInteger pauses = new AtomicInteger(1);
 
     private volatile boolean hasWaiting;
@@ -70,7 +73,10 @@ final class Deliveries extends MQTTSessionCallback {
         this.defaultInFlightMax = protocol.getDefaultMaximumInFlightPublishMessages();
     }
 
-    /** Follows CONNACK. The messages of the previous connection return to their queues when its writes are durable. */
+    /**
+     * Starts delivery after CONNACK. The messages of the previous connection return to their queues once its writes are
+     * durable.
+     */
     void start() {
         session.outgoing().released().forEach(this::sendRelease);
         writer.afterWrites(this::resume);
@@ -85,7 +91,10 @@ final class Deliveries extends MQTTSessionCallback {
         promptStarved();
     }
 
-    /** Called with the lock of the queue held, so it must not take the lock of this object. */
+    /**
+     * Returns whether another message can be sent. Called with the queue's lock held, so it must not take this object's
+     * lock.
+     */
     @Override
     public boolean hasCredits(ServerConsumer consumer, @Nullable MessageReference ref) {
         if (hasRoom(ref)) {
@@ -123,7 +132,7 @@ final class Deliveries extends MQTTSessionCallback {
             return super.sendMessage(ref, consumer, deliveryCount);
         } finally {
             encoding = null;
-            artemis.state().getOutboundStore().clear(); // Artemis' own packet ids are not used
+            artemis.state().getOutboundStore().clear(); // Artemis' own packet ids are not used.
         }
     }
 
@@ -191,7 +200,7 @@ final class Deliveries extends MQTTSessionCallback {
     void received(int packetId, byte reasonCode) throws Exception {
         var delivery = session.outgoing().unacknowledged(packetId, MqttQoS.EXACTLY_ONCE);
         if (delivery.isEmpty()) {
-            // the client responds again when an interrupted message is sent again
+            // For an interrupted message, the client will respond again when it is resent.
             if (!session.outgoing().isInterrupted(packetId)) {
                 sendRelease(packetId);
             }
@@ -234,7 +243,7 @@ final class Deliveries extends MQTTSessionCallback {
         writer.reply(MqttMessageType.PUBREL, packetId, MQTTReasonCodes.SUCCESS);
     }
 
-    /** Called after the consumers have been closed. */
+    /** Discards the unsent packets. Called after the consumers have been closed. */
     synchronized void discardWaiting() {
         pause();
         waiting.forEach(unsent -> unsent.packet().release());

@@ -26,7 +26,7 @@ final class IncomingPackets {
         return records.containsKey(packetId);
     }
 
-    /** Adds the packet id to the transaction that stores its message, and commits that. */
+    /** Adds the packet id to the transaction that stores its message, and commits the transaction. */
     void commit(Transaction tx, int packetId) throws Exception {
         var recordId = journal.addPacket(tx, session, StoredPacket.received(packetId));
         tx.commit();

@@ -8,7 +8,7 @@ import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.filter.Filter;
 import org.apache.activemq.artemis.selector.filter.Filterable;
 
-/** Selects messages for deletion by a condition that is not written as a selector. */
+/** A filter that selects messages for deletion by a predicate instead of a selector string. */
 record MatchingMessages(Predicate<Message> condition) implements Filter {
     @Override
     public boolean match(Message message) {

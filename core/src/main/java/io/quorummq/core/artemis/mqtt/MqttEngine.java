@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The part of the engine that keeps the state of MQTT clients, and installs the protocol handler that uses it. */
 public final class MqttEngine implements EnginePart {
-    /** The fraction of the memory for client state that disconnected sessions without subscriptions may use. */
+    /** The divisor for the share of client state memory that disconnected sessions without subscriptions may use. */
     private static final int IDLE_SESSIONS_DIVISOR = 8;
 
     private final ActiveMQServer server;
@@ -70,7 +70,10 @@ public final class MqttEngine implements EnginePart {
         return Map.of(SessionJournal.SESSION, journal::readSession, SessionJournal.PACKET, journal::readPacket);
     }
 
-    /** Resumes the stored sessions when the first acceptor for MQTT is created. Without one, they stay as they are. */
+    /**
+     * Restores the stored sessions when the first MQTT acceptor is created. Without such an acceptor, they are left
+     * untouched.
+     */
     synchronized void open(MQTTStateManager states) throws Exception {
         if (scan == null && !isClosed) {
             subscriptions.open(states);
@@ -82,7 +85,7 @@ public final class MqttEngine implements EnginePart {
         }
     }
 
-    /** Whether this is the queue of a shared subscription that an MQTT session, connected or not, still has. */
+    /** Returns whether the queue belongs to a shared subscription that an MQTT session, connected or not, still has. */
     public boolean isSharedSubscription(SimpleString queue) {
         return subscriptions.isShared(queue.toString());
     }
@@ -103,7 +106,10 @@ public final class MqttEngine implements EnginePart {
         return refusals;
     }
 
-    /** Connections that end from now on are left to the next leader, as after a crash. */
+    /**
+     * Returns whether the engine has closed. Connections that end after that are left to the next leader, as after a
+     * crash.
+     */
     boolean isClosed() {
         return isClosed;
     }

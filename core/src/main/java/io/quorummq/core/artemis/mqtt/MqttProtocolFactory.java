@@ -28,7 +28,7 @@ import org.apache.activemq.artemis.spi.core.remoting.Acceptor;
 import org.apache.activemq.artemis.spi.core.remoting.Connection;
 
 /** Creates Artemis' MQTT protocol with a {@link ClientHandler} for each connection. */
-@SuppressWarnings({"rawtypes", "unchecked"}) // as Artemis declares its interceptors and protocol managers
+@SuppressWarnings({"rawtypes", "unchecked"}) // Artemis declares its interceptors and protocol managers with raw types.
 final class MqttProtocolFactory extends MQTTProtocolManagerFactory {
     private final MqttEngine engine;
     private final int packetBytesMax;
@@ -53,7 +53,10 @@ final class MqttProtocolFactory extends MQTTProtocolManagerFactory {
         return new Manager(server, artemis);
     }
 
-    /** {@link ClientSessions#scan} replaces Artemis' scan, which mistakes intervals of 25 days or more for shorter ones. */
+    /**
+     * Does nothing. {@link ClientSessions#scan} replaces Artemis' session scan, which mistakes intervals of 25 days or
+     * more for shorter ones.
+     */
     @Override
     public void loadProtocolServices(ActiveMQServer server, List<ActiveMQComponent> services) {}
 
@@ -77,7 +80,8 @@ final class MqttProtocolFactory extends MQTTProtocolManagerFactory {
 
         @Override
         public ConnectionEntry createConnectionEntry(Acceptor acceptor, Connection connection) {
-            // Artemis would leave the operation context of this connection on the event loop, which others share.
+            // Restore the operation context afterward. Artemis would leave this connection's context on the shared
+            // event loop.
             var previous = OperationContextImpl.getContext();
             var entry = artemis.createConnectionEntry(acceptor, connection);
             OperationContextImpl.setContext(previous);

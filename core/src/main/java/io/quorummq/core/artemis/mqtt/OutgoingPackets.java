@@ -16,23 +16,29 @@ import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The packet ids of the messages that were sent to a client and whose exchange is unfinished. A message keeps its id when it is sent
- * again, which lets the client recognize a QoS 2 message that it already has. No method calls a queue or a consumer, so this lock
- * may be taken while theirs are held.
+ * Tracks the packet ids of messages that were sent to a client and whose exchange is unfinished. A message keeps its id
+ * when it is resent, which lets the client recognize a QoS 2 message that it already has. No method calls a queue or a
+ * consumer, so this object's lock can be taken while theirs are held.
  */
 final class OutgoingPackets {
-    /** Leaves enough of the 65,535 ids for the messages of the previous connection. */
+    /**
+     * The maximum number of in-flight messages, which leaves enough of the 65,535 ids for the messages of the previous
+     * connection.
+     */
     static final int IN_FLIGHT_MAX = 30_000;
 
     private static final int EXACTLY_ONCE_IN_FLIGHT_MAX = 1000;
 
-    /** The QoS 2 messages of earlier connections that may still be sent again. Others expired, or another consumer got them. */
+    /**
+     * The maximum number of QoS 2 messages from earlier connections that can still be resent. Any others have expired
+     * or were delivered to another consumer.
+     */
     private static final int INTERRUPTED_MAX = 2 * EXACTLY_ONCE_IN_FLIGHT_MAX;
 
     private final SessionJournal journal;
     private final ClientSession session;
 
-    /** In the order in which the ids were assigned. */
+    /** The exchanges, in the order in which their ids were assigned. */
     private final Map<Integer, Exchange> byPacketId = new LinkedHashMap<>();
 
     private final Map<MessageKey, Exchange> byMessage = new HashMap<>();
@@ -57,7 +63,7 @@ final class OutgoingPackets {
         }
     }
 
-    /** The exchanges that count toward the client's receive maximum. Takes no lock. */
+    /** Returns the number of exchanges that count toward the client's receive maximum. Takes no lock. */
     int inFlight() {
         return inFlight.get();
     }
@@ -65,7 +71,7 @@ final class OutgoingPackets {
     /**
      * Begins or repeats the exchange for a message. The id of a QoS 2 message is written to the journal.
      *
-     * @return nothing if too many exchanges are unfinished
+     * @return the packet header, or empty if too many exchanges are unfinished
      */
     synchronized Optional<Header> send(Delivery delivery, MqttQoS qos, int inFlightMax) throws Exception {
         var key = new MessageKey(delivery.queueId(), delivery.messageId());
@@ -100,7 +106,9 @@ final class OutgoingPackets {
         return exchange;
     }
 
-    /** The message that this connection sent with this id and QoS, unless the client has acknowledged it. */
+    /**
+     * Returns the message that this connection sent with the given id and QoS, unless the client has acknowledged it.
+     */
     synchronized Optional<Delivery> unacknowledged(int packetId, MqttQoS qos) {
         var exchange = byPacketId.get(packetId);
         return exchange != null && exchange.isExactlyOnce == (qos == MqttQoS.EXACTLY_ONCE)
@@ -108,7 +116,7 @@ final class OutgoingPackets {
                 : Optional.empty();
     }
 
-    /** Whether a message of an earlier connection has this id and may be sent again. */
+    /** Returns whether this id belongs to a message from an earlier connection that may be resent. */
     synchronized boolean isInterrupted(int packetId) {
         var exchange = byPacketId.get(packetId);
         return exchange != null && exchange.isInterrupted();
@@ -119,12 +127,12 @@ final class OutgoingPackets {
         return exchange != null && exchange.isReleased;
     }
 
-    /** The ids that wait for PUBCOMP. */
+    /** Returns the ids that are waiting for PUBCOMP. */
     synchronized List<Integer> released() {
         return byPacketId.keySet().stream().filter(this::isReleased).toList();
     }
 
-    /** Notes in the transaction that acknowledges a QoS 2 message that only PUBREL is left to send. */
+    /** Records, in the transaction that acknowledges a QoS 2 message, that only PUBREL remains to be sent. */
     synchronized void release(Transaction tx, int packetId) throws Exception {
         var exchange = Objects.requireNonNull(byPacketId.get(packetId));
         journal.delete(tx, exchange.recordId);
@@ -145,7 +153,10 @@ final class OutgoingPackets {
         journal.delete(tx, exchange.recordId);
     }
 
-    /** The connection has ended, and its messages are back in their queues. */
+    /**
+     * Marks the exchanges as interrupted after the connection has closed and its messages have returned to their
+     * queues.
+     */
     synchronized void interrupt(Transaction tx) throws Exception {
         var exactlyOnce = new ArrayList<Exchange>();
         for (var exchange : List.copyOf(byPacketId.values())) {
@@ -160,7 +171,8 @@ final class OutgoingPackets {
                 exactlyOnce.add(exchange);
             }
         }
-        // The client may remember these ids, and would discard a new message that has one unless it got PUBREL first.
+        // The client may remember these ids, and would discard a new message with one of them unless it receives PUBREL
+        // first.
         for (var exchange : exactlyOnce.subList(0, Math.max(0, exactlyOnce.size() - INTERRUPTED_MAX))) {
             release(tx, exchange.packetId);
         }

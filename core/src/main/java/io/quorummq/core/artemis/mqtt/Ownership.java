@@ -6,11 +6,11 @@ import io.quorummq.core.credential.Credentials;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.security.CheckType;
 
-/** Decides which credential may use a session, whether to resume it, to take over its connection or to discard it. */
+/** Decides which credential may use an MQTT session, whether to resume it, take over its connection or discard it. */
 record Ownership(SubscriptionStore subscriptions, CredentialSecurityManager security, Credentials credentials) {
     /**
-     * A session that was stored without an owner, or whose owner has been removed, passes to the first credential that may
-     * consume its messages.
+     * Returns whether the user may use the session. A session that was stored without an owner, or whose owner has been
+     * removed, passes to the first credential that may consume its messages.
      */
     boolean allows(String user, ClientSession session) throws Exception {
         var owner = session.owner();

@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.mqtt;
 
-/** Ends the connection of a client. MQTT 5 clients are told the reason code and the message. */
+/**
+ * Thrown to reject a packet and close the client's connection. MQTT 5 clients receive the reason code and the message.
+ */
 final class PacketRejectedException extends Exception {
     private static final long serialVersionUID = 1L;
 

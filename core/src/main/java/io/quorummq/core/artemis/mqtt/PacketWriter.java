@@ -24,7 +24,7 @@ import org.apache.activemq.artemis.core.protocol.mqtt.MQTTUtil;
 import org.apache.activemq.artemis.core.remoting.impl.netty.NettyConnection;
 import org.jspecify.annotations.Nullable;
 
-/** Sends packets to one client in order, each after everything that was written for its session before is durable. */
+/** Sends packets to one client in order, each only after all earlier writes for its session are durable. */
 final class PacketWriter {
     private static final int REASON_CHARACTERS_MAX = 300;
 
@@ -52,7 +52,7 @@ final class PacketWriter {
         send(packet, () -> {});
     }
 
-    /** If a write has failed, the connection is closed instead. */
+    /** Sends the packet once earlier writes are durable. If a write has failed, closes the connection instead. */
     void send(MqttMessage packet, Runnable afterward) {
         writes.executeOnCompletion(new IOCallback() {
             @Override
@@ -79,7 +79,7 @@ final class PacketWriter {
                         : MqttMessageIdVariableHeader.from(packetId)));
     }
 
-    /** For a packet that promises nothing. */
+    /** Sends a packet immediately. Use only for packets that do not confirm a write. */
     void sendNow(MqttMessage packet) {
         if (channel.isActive() && protocol.invokeOutgoing(packet, artemis.connection()) == null) {
             MQTTUtil.logMessage(
@@ -90,7 +90,7 @@ final class PacketWriter {
         }
     }
 
-    /** Responds to CONNECT with a reason code of MQTT 5, or with the closest one of MQTT 3, and closes the connection. */
+    /** Responds to CONNECT with an MQTT 5 reason code or the closest MQTT 3 return code, and closes the connection. */
     void rejectConnect(byte reasonCode, @Nullable String reason) {
         if (reasonCode != MQTTReasonCodes.MALFORMED_PACKET) {
             sendNow(MqttMessageBuilders.connAck()
@@ -110,7 +110,7 @@ final class PacketWriter {
         };
     }
 
-    /** Closes the connection after the pending acknowledgements have been sent and this time has passed. */
+    /** Closes the connection after the pending acknowledgements have been sent and the linger time has passed. */
     void disconnect(byte reasonCode, @Nullable String reason, Duration linger) {
         afterWrites(() -> {
             sendDisconnect(reasonCode, reason);
@@ -120,7 +120,7 @@ final class PacketWriter {
         });
     }
 
-    /** If a write has failed, the connection is closed instead. */
+    /** Runs the step once earlier writes are durable. If a write has failed, closes the connection instead. */
     void afterWrites(Runnable step) {
         writes.executeOnCompletion(new IOCallback() {
             @Override
@@ -140,7 +140,7 @@ final class PacketWriter {
         close();
     }
 
-    /** In MQTT 3, only clients send DISCONNECT. */
+    /** Sends DISCONNECT to an MQTT 5 client. In MQTT 3, only clients send it. */
     private void sendDisconnect(byte reasonCode, @Nullable String reason) {
         if (artemis.isMqtt5()) {
             sendNow(MqttMessageBuilders.disconnect()

@@ -21,7 +21,7 @@ final class Packets {
         return ((MqttMessageIdVariableHeader) packet.variableHeader()).messageId();
     }
 
-    /** Success for MQTT 3, which has no reason codes. */
+    /** Returns the packet's reason code, or success for MQTT 3, which has no reason codes. */
     static byte reasonCode(MqttMessage packet) {
         if (packet.variableHeader() instanceof MqttPubReplyMessageVariableHeader reply) {
             return reply.reasonCode();
@@ -31,7 +31,7 @@ final class Packets {
                 : MQTTReasonCodes.SUCCESS;
     }
 
-    /** The reason code that reports this error of the engine. */
+    /** Returns the reason code that corresponds to an engine error. */
     static byte reasonCode(ActiveMQException error) {
         return switch (error.getType()) {
             case SECURITY_EXCEPTION -> MQTTReasonCodes.NOT_AUTHORIZED;
@@ -40,14 +40,17 @@ final class Packets {
         };
     }
 
-    /** The session expiry interval that a DISCONNECT sets. */
+    /** Returns the session expiry interval that a DISCONNECT sets, if any. */
     static Optional<Duration> sessionExpiry(MqttMessage disconnect) {
         return disconnect.variableHeader() instanceof MqttReasonCodeAndPropertiesVariableHeader header
                 ? interval(header.properties(), MqttPropertyType.SESSION_EXPIRY_INTERVAL)
                 : Optional.empty();
     }
 
-    /** Intervals are unsigned seconds. The largest, which means "never" for a session, is 136 years. */
+    /**
+     * Reads an interval property, which is in unsigned seconds. The largest value, which means "never" for a session,
+     * is 136 years.
+     */
     static Optional<Duration> interval(MqttProperties properties, MqttPropertyType type) {
         return Optional.ofNullable(MQTTUtil.getProperty(Integer.class, properties, type))
                 .map(seconds -> Duration.ofSeconds(Integer.toUnsignedLong(seconds)));

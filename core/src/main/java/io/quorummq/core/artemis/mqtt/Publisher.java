@@ -72,7 +72,7 @@ final class Publisher {
                 storeOnce(toMessage(artemis, topic, packet), id);
             }
         } catch (ActiveMQSecurityException e) {
-            // MQTT 3 has no negative acknowledgement
+            // MQTT 3 has no negative acknowledgement.
             if (!artemis.isMqtt5() && protocol.isCloseMqttConnectionOnPublishAuthorizationFailure()) {
                 throw e;
             }
@@ -112,7 +112,7 @@ final class Publisher {
                 MQTTUtil.getCoreAddressFromMqttTopic(topic, artemis.session().getWildcardConfiguration()),
                 artemis.session().getCoreMessageObjectPools().getAddressStringSimpleStringPool());
         var message = MQTTUtil.createServerMessageFromByteBuf(artemis.session(), address, packet);
-        // Artemis' own calculation overflows at 25 days
+        // Artemis' own expiration calculation overflows at 25 days.
         Packets.interval(packet.variableHeader().properties(), MqttPropertyType.PUBLICATION_EXPIRY_INTERVAL)
                 .ifPresent(interval -> message.setExpiration(message.getTimestamp() + interval.toMillis()));
         return message.setDurable(packet.fixedHeader().qosLevel() != MqttQoS.AT_MOST_ONCE);
@@ -136,7 +136,7 @@ final class Publisher {
         }
     }
 
-    /** Routes the message with the permissions and limits of this connection, even after it has ended. */
+    /** Routes the message with the permissions and limits of this connection, even after the connection has closed. */
     void send(Message message, @Nullable Transaction tx) throws Exception {
         var sender = artemis.serverSession();
         var address = message.getAddressSimpleString();
@@ -162,7 +162,10 @@ final class Publisher {
         writer.reply(MqttMessageType.PUBCOMP, packetId, MQTTReasonCodes.SUCCESS);
     }
 
-    /** Stays in its transaction, although the session of an MQTT connection commits each message on its own. */
+    /**
+     * A routing context that keeps its transaction, even though the session of an MQTT connection commits each message
+     * separately.
+     */
     private static final class TransactedRouting extends RoutingContextImpl {
         TransactedRouting(Transaction tx) {
             super(tx);

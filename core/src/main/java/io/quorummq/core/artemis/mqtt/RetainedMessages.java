@@ -23,8 +23,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The retained message of each topic, in a queue of its own. A new value is added before the older ones are deleted, so a crash
- * can leave several but never none; the one with the highest id counts. An empty message stands for a deleted value until then.
+ * Stores the retained message of each topic in its own queue. A new value is added before the older ones are deleted,
+ * so a crash can leave several values but never none; the one with the highest id is current. Until that cleanup, an
+ * empty message represents a deleted value.
  */
 final class RetainedMessages {
     private static final Logger LOG = LoggerFactory.getLogger(RetainedMessages.class);
@@ -32,13 +33,13 @@ final class RetainedMessages {
 
     private final ActiveMQServer server;
 
-    /** The newest value of each queue in which it may not be visible yet. */
+    /** The newest value of each queue, for as long as it may not be visible in the queue yet. */
     private final Map<Queue, Value> arriving = new ConcurrentHashMap<>();
 
-    /** The newest durable value of each queue whose older values are yet to be deleted. */
+    /** The newest durable value of each queue whose older values have not been deleted yet. */
     private final Map<Queue, Value> superseding = new ConcurrentHashMap<>();
 
-    /** Keep a value from being deleted while it is copied. */
+    /** Striped locks that prevent a value from being deleted while it is being copied. */
     private final List<Object> locks =
             IntStream.range(0, LOCKS).mapToObj(i -> new Object()).toList();
 
@@ -50,9 +51,9 @@ final class RetainedMessages {
     }
 
     /**
-     * Retains a message that was published with the retain flag, whatever its QoS, and ignores any other.
+     * Retains a message that was published with the retain flag, regardless of its QoS, and ignores all others.
      *
-     * @param tx the transaction of the message, if it has one
+     * @param tx the transaction of the message, or null if it has none
      */
     void update(Message published, @Nullable Transaction tx) throws Exception {
         if (!published.getBooleanProperty(MQTTUtil.MQTT_MESSAGE_RETAIN_KEY)) {

@@ -20,14 +20,15 @@ import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.core.transaction.impl.TransactionImpl;
 
 /**
- * MQTT sessions and their QoS 2 exchanges as records of the message journal, where they can share a transaction with a message.
- * A record is never updated, only replaced. Nothing is written before the cluster has reached {@link FeatureLevel#OWNERSHIP}.
+ * Stores MQTT sessions and their QoS 2 exchanges in the message journal, where they can share a transaction with a
+ * message. A record is never updated, only replaced. Nothing is written until the cluster has reached
+ * {@link FeatureLevel#OWNERSHIP}.
  */
 final class SessionJournal {
     static final byte SESSION = 110;
     static final byte PACKET = 111;
 
-    /** The record id of what is kept in memory only. */
+    /** The record id of state that is kept only in memory. */
     static final long NO_RECORD = -1;
 
     private static final byte VERSION = 1;
@@ -46,12 +47,15 @@ final class SessionJournal {
         return new TransactionImpl(server.getStorageManager());
     }
 
-    /** Whether the session should have a record and has none. */
+    /** Returns whether the session needs a record but does not have one. */
     boolean isMissing(ClientSession session) {
         return session.recordId == NO_RECORD && needsRecord(session);
     }
 
-    /** A session that ends with its connection is stored only if the next leader would have a will to publish or queues to delete. */
+    /**
+     * Returns whether the session must be stored. A session that ends with its connection is stored only if the next
+     * leader would have a will to publish or queues to delete.
+     */
     private boolean needsRecord(ClientSession session) {
         var state = session.state;
         return state != null
@@ -60,7 +64,7 @@ final class SessionJournal {
                 && level.allows(FeatureLevel.OWNERSHIP);
     }
 
-    /** Replaces the record of a locked session. */
+    /** Replaces the record of a session. The caller must hold the session's lock. */
     void save(ClientSession session) throws Exception {
         var tx = begin();
         delete(tx, session.recordId);
@@ -71,7 +75,9 @@ final class SessionJournal {
         session.awaitsClient = false;
     }
 
-    /** Returns the id of the record, or {@link #NO_RECORD} for a session that a failover would end. */
+    /**
+     * Adds a packet record and returns its id, or {@link #NO_RECORD} for a session that would not survive a failover.
+     */
     long addPacket(Transaction tx, ClientSession session, StoredPacket packet) throws Exception {
         var state = session.state;
         if (state == null || session.recordId == NO_RECORD || !session.isPersistent()) {
@@ -86,7 +92,7 @@ final class SessionJournal {
         });
     }
 
-    @SuppressWarnings("try") // the lock is only held
+    @SuppressWarnings("try") // The lock is held but not otherwise referenced.
     private long add(Transaction tx, byte type, Consumer<ActiveMQBuffer> content) throws Exception {
         var buffer = ActiveMQBuffers.dynamicBuffer(64);
         buffer.writeByte(VERSION);
@@ -117,7 +123,10 @@ final class SessionJournal {
         loadedPackets.add(record);
     }
 
-    /** Returns the sessions that were read, once, and deletes the packets of sessions that have ended. */
+    /**
+     * Returns the sessions that were read from the journal, and deletes the packets of sessions that have ended. Later
+     * calls return nothing.
+     */
     Collection<ClientSession> restore(Function<String, ClientSession> create) throws Exception {
         var sessions = new LinkedHashMap<Long, ClientSession>();
         for (var record : loadedSessions) {

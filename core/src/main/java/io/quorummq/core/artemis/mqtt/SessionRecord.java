@@ -6,12 +6,14 @@ import org.apache.activemq.artemis.core.protocol.mqtt.MQTTUtil;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is stored about a session, apart from its subscriptions and its QoS 2 exchanges.
+ * The stored state of an MQTT session, excluding its subscriptions and QoS 2 exchanges.
  *
- * @param id distinguishes this session from earlier ones of the same client id
- * @param owner null for a session that was stored before sessions had owners; such a record is never written
+ * @param id distinguishes this session from earlier ones with the same client id
+ * @param owner the owning credential, or null for a session that was stored before sessions had owners; such a
+ *     record is never written
  * @param silenceMax how long the client may take to connect to a new leader before it counts as disconnected
- * @param disconnectedAt by the cluster's clock, or {@link #CONNECTED}; in the future while a new leader waits for the client
+ * @param disconnectedAt the disconnect time on the cluster clock, or {@link #CONNECTED}; it is in the future while
+ *     a new leader waits for the client
  */
 record SessionRecord(
         long id,
@@ -55,7 +57,7 @@ record SessionRecord(
         return now >= disconnectedAt + expiry.toMillis();
     }
 
-    /** A will is due after its delay, or when the session ends if that is earlier. */
+    /** Returns whether the will is due, which is after its delay or when the session expires, whichever comes first. */
     boolean isWillDue(long now) {
         return will != null
                 && (isExpired(now) || now >= disconnectedAt + will.delay().toMillis());

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.mqtt;
 
-/** One step of an unfinished QoS 2 exchange. Only a packet that was sent refers to a queue and a message. */
+/** One step of an unfinished QoS 2 exchange. Only a sent packet refers to a queue and a message. */
 record StoredPacket(Step step, int packetId, long queueId, long messageId) {
     static StoredPacket received(int packetId) {
         return new StoredPacket(Step.RECEIVED, packetId, 0, 0);
@@ -11,7 +11,7 @@ record StoredPacket(Step step, int packetId, long queueId, long messageId) {
         return new StoredPacket(Step.RELEASED, packetId, 0, 0);
     }
 
-    /** The names are stored. */
+    /** The state of an exchange. The constant names are stored in the journal. */
     enum Step {
         /** The broker has stored the client's message and waits for PUBREL. */
         RECEIVED,

@@ -25,7 +25,10 @@ import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Handles SUBSCRIBE and UNSUBSCRIBE of one connection. Artemis' responses are held back until the subscriptions are stored. */
+/**
+ * Handles SUBSCRIBE and UNSUBSCRIBE for one connection. Artemis' responses are held back until the subscriptions are
+ * stored.
+ */
 final class Subscriber {
     private final ActiveMQServer server;
     private final ArtemisSession artemis;
@@ -40,12 +43,12 @@ final class Subscriber {
         this.engine = engine;
     }
 
-    /** Receives the SUBACK or UNSUBACK of Artemis. */
+    /** Captures the SUBACK or UNSUBACK that Artemis produces. */
     void hold(MqttMessage packet) {
         response = packet;
     }
 
-    /** Returns SUBACK, unless Artemis has ended the connection. */
+    /** Handles SUBSCRIBE and returns the SUBACK, or empty if Artemis has closed the connection. */
     Optional<MqttMessage> subscribe(MqttSubscribeMessage packet, Consumer<MqttMessage> artemisHandler)
             throws Exception {
         var reasonCodes = new ArrayList<Integer>();
@@ -96,7 +99,10 @@ final class Subscriber {
         return result;
     }
 
-    /** Artemis names a queue after the client id or share name and the topic, and would use any queue of that name. */
+    /**
+     * Returns whether an existing queue belongs to something other than this subscription. Artemis names a queue after
+     * the client id or share name and the topic, and would use any queue with that name.
+     */
     private boolean isForeign(Queue queue, String filter) {
         var store = engine.subscriptions();
         if (!queue.getAddress().equals(store.address(filter))) {
@@ -114,7 +120,10 @@ final class Subscriber {
                 || store.isShared(queue.getName().toString());
     }
 
-    /** Retained messages are sent by {@link RetainedMessages}. */
+    /**
+     * Returns a SUBSCRIBE packet that tells Artemis not to send retained messages, because {@link RetainedMessages}
+     * sends them.
+     */
     private static MqttMessage withoutRetained(MqttTopicSubscription subscription, MqttSubscribeMessage packet) {
         var option = subscription.option();
         var changed = new MqttSubscriptionOption(
@@ -135,7 +144,10 @@ final class Subscriber {
                         || (policy == RetainedHandlingPolicy.SEND_AT_SUBSCRIBE_IF_NOT_YET_EXISTS && isNew));
     }
 
-    /** A subscription to the name of a queue consumes that queue, and has none of its own. */
+    /**
+     * Copies the retained messages to the subscription's queue. A subscription to the name of a queue consumes from
+     * that queue and has none of its own.
+     */
     private void sendRetained(String filter, SimpleString ownQueue) throws Exception {
         var address = engine.subscriptions().address(filter);
         var queue = Optional.ofNullable(server.locateQueue(ownQueue))
@@ -148,9 +160,9 @@ final class Subscriber {
         }
     }
 
-    /** Returns UNSUBACK, unless Artemis has ended the connection. */
+    /** Handles UNSUBSCRIBE and returns the UNSUBACK, or empty if Artemis has closed the connection. */
     Optional<MqttMessage> unsubscribe(MqttMessage packet, Consumer<MqttMessage> artemisHandler) throws Exception {
-        // Closing a consumer that is in the middle of a QoS 0 delivery would block both for 30 seconds.
+        // Stop deliveries first. Closing a consumer during a QoS 0 delivery would block both for 30 seconds.
         artemis.serverSession().stop();
         var result = ask(artemisHandler, packet);
         artemis.serverSession().start();
@@ -164,7 +176,10 @@ final class Subscriber {
         return Optional.ofNullable(response);
     }
 
-    /** The queues of an MQTT 3 session that ends with its connection are not durable, so nothing needs to be stored. */
+    /**
+     * Stores the subscriptions. This is skipped for an MQTT 3 session that ends with its connection, because its queues
+     * are not durable.
+     */
     private void store() throws Exception {
         if (artemis.isMqtt5() || session.isPersistent()) {
             engine.sessions().storeSubscriptions(session, artemis.state());

@@ -21,8 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The subscriptions of all sessions and their queues. They are stored in Artemis' format and place, but written here: Artemis
- * does not wait for the write, and deletes by a selector that contains the client id without escaping it.
+ * Manages the subscriptions of all MQTT sessions and their queues. They are stored in Artemis' format and location, but
+ * this class writes them, because Artemis does not wait for the write and deletes with a selector that contains the
+ * unescaped client id.
  */
 final class SubscriptionStore {
     private static final Logger LOG = LoggerFactory.getLogger(SubscriptionStore.class);
@@ -30,17 +31,17 @@ final class SubscriptionStore {
     private final ActiveMQServer server;
     private volatile @Nullable MQTTStateManager states;
 
-    /** Null if {@code mqtt-subscription-persistence-enabled} is false. */
+    /** The queue that stores the subscriptions, or null if {@code mqtt-subscription-persistence-enabled} is false. */
     private volatile @Nullable Queue store;
 
-    /** Saves searching all sessions on brokers that have no shared subscription. */
+    /** Avoids searching all sessions on brokers that have no shared subscriptions. */
     private volatile boolean hasSeenShared;
 
     SubscriptionStore(ActiveMQServer server) {
         this.server = server;
     }
 
-    /** Takes over the writing from Artemis, which has loaded the subscriptions. */
+    /** Takes over writing the subscriptions after Artemis has loaded them. */
     void open(MQTTStateManager loaded) {
         PrivateField.replace(MQTTStateManager.class, "subscriptionPersistenceEnabled", loaded, false);
         if (server.getConfiguration().isMqttSubscriptionPersistenceEnabled()) {
@@ -50,7 +51,7 @@ final class SubscriptionStore {
         all().values().forEach(state -> state.getSubscriptionsPlusID().keySet().forEach(this::note));
     }
 
-    /** A copy of Artemis' sessions, by client id. */
+    /** Returns a copy of Artemis' session states, keyed by client id. */
     Map<String, MQTTSessionState> all() {
         return states().getSessionStates();
     }
@@ -76,7 +77,7 @@ final class SubscriptionStore {
         return state != null && state.getSubscription(filter) != null;
     }
 
-    /** Whether a session has a shared subscription with this queue. */
+    /** Returns whether any session has a shared subscription that uses this queue. */
     boolean isShared(String queue) {
         return hasSeenShared
                 && all().values().stream()
@@ -85,19 +86,19 @@ final class SubscriptionStore {
                                 && queueName("", filter).toString().equals(queue));
     }
 
-    /** Must be told of every subscription. */
+    /** Records whether the filter is a shared subscription. Must be called for every subscription. */
     void note(String filter) {
         if (MQTTUtil.isSharedSubscription(filter)) {
             hasSeenShared = true;
         }
     }
 
-    /** The topic filters of a session that exists. */
+    /** Returns the topic filters of an existing session. */
     Set<String> filters(String clientId) throws Exception {
         return states().getSessionState(clientId).getSubscriptionsPlusID().keySet();
     }
 
-    /** The queue that was created for this subscription. */
+    /** Returns the queue that was created for this subscription. */
     Optional<Queue> queue(String clientId, String filter) {
         return Optional.ofNullable(server.locateQueue(queueName(clientId, filter)))
                 .filter(queue -> queue.getAddress().equals(address(filter)));
@@ -135,7 +136,7 @@ final class SubscriptionStore {
         }
     }
 
-    /** Keeps a queue that has other consumers or other subscribers. */
+    /** Deletes the queue of a subscription, unless it has other consumers or subscribers. */
     void deleteQueue(String clientId, String filter) throws Exception {
         var queue = queue(clientId, filter).orElse(null);
         if (queue == null
@@ -151,7 +152,10 @@ final class SubscriptionStore {
         }
     }
 
-    /** The last update may not have reached the queue yet, so an empty one is stored first, and both are deleted after it. */
+    /**
+     * Deletes the stored subscriptions. The last update may not have reached the queue yet, so an empty update is
+     * stored first, and both are deleted once it is durable.
+     */
     private void deleteStored(String clientId) throws Exception {
         var queue = store;
         if (queue == null) {

@@ -13,7 +13,7 @@ import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerMessagePlugi
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.utils.CompositeAddress;
 
-/** Keeps clients of all protocols from changing the queue in which the subscriptions of all MQTT sessions are stored. */
+/** Prevents clients of any protocol from modifying the queue that stores the subscriptions of all MQTT sessions. */
 final class SubscriptionStoreGuard implements ActiveMQServerMessagePlugin, ActiveMQServerConsumerPlugin {
     private static final SimpleString STORE = SimpleString.of(MQTTUtil.MQTT_SESSION_STORE);
 

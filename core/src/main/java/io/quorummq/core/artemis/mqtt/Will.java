@@ -23,7 +23,10 @@ import org.apache.activemq.artemis.reader.MessageUtil;
  * @param timeToLive the message expiry interval, or zero
  */
 record Will(CoreMessage message, Duration delay, Duration timeToLive) {
-    /** The largest payload and topic that MQTT allows fit, and so does the session in one journal record. */
+    /**
+     * The maximum stored size of a will. It fits the largest payload and topic that MQTT allows, and keeps the session
+     * within one journal record.
+     */
     private static final int BYTES_MAX = 224 << 10;
 
     static Will of(MqttConnectMessage connect, String clientId, ArtemisSession artemis) throws PacketRejectedException {
@@ -61,7 +64,7 @@ record Will(CoreMessage message, Duration delay, Duration timeToLive) {
                         .orElse(Duration.ZERO));
     }
 
-    /** The message as it is published at this time. */
+    /** Returns a copy of the message for publication at the given time. */
     Message publishedAt(long now, long messageId) {
         return message.copy(messageId)
                 .setTimestamp(now)

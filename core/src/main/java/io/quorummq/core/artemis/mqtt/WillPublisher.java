@@ -18,9 +18,10 @@ record WillPublisher(
         ActiveMQServer server, CredentialSecurityManager security, RetainedMessages retained, Refusals refusals) {
 
     /**
-     * Logs and discards a will that is rejected.
+     * Publishes a will. A will that is rejected is logged and discarded.
      *
-     * @param connection the publisher of the connection that left the will; null if that was a connection to an earlier leader
+     * @param connection the publisher of the connection that registered the will, or null if that connection was to
+     *     an earlier leader
      */
     void publish(Will will, String owner, @Nullable Publisher connection, long now) {
         var message = will.publishedAt(now, server.getStorageManager().generateID());

@@ -14,11 +14,14 @@ import org.apache.activemq.artemis.core.persistence.StorageManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message on a page whose content can be dropped from memory and is then read again on demand. Queues, consumers and leases refer
- * to it for as long as they like, at the cost of this small object only.
+ * A paged message whose content can be evicted from memory and reloaded on demand. Queues, consumers and leases can
+ * refer to it indefinitely at the cost of only this small object.
  */
 final class EvictableMessage implements PagedMessage {
-    /** What Artemis' estimate of a message leaves out: this object, the page's index, and decoded headers and properties. */
+    /**
+     * The memory that Artemis' estimate of a message omits: this object, the page's index entry, and decoded headers
+     * and properties.
+     */
     private static final int OVERHEAD_BYTES = 400;
 
     private final PageContent page;
@@ -32,7 +35,7 @@ final class EvictableMessage implements PagedMessage {
     private volatile long transactionId;
     private volatile @Nullable PagedMessage content;
 
-    // Only hints for eviction, so they need no synchronization.
+    // These are only hints for eviction, so they need no synchronization.
     private boolean used;
     boolean wasRead;
 
@@ -45,7 +48,11 @@ final class EvictableMessage implements PagedMessage {
     @Nullable
     EvictableMessage newer;
 
-    /** @param offset where the message's record starts in the page file */
+    /**
+     * Wraps a decoded message.
+     *
+     * @param offset where the message's record starts in the page file
+     */
     EvictableMessage(PageContent page, int number, long offset, int recordBytes, PagedMessage content)
             throws ActiveMQException {
         this.page = page;
@@ -64,7 +71,7 @@ final class EvictableMessage implements PagedMessage {
         return page;
     }
 
-    /** Where the next record starts in the page file. */
+    /** Returns where the next record starts in the page file. */
     long endOffset() {
         return offset + recordBytes;
     }
@@ -73,14 +80,17 @@ final class EvictableMessage implements PagedMessage {
         return heapBytes;
     }
 
-    /** Whether the message was used since the previous call. */
+    /** Returns whether the message was used since the previous call. */
     boolean wasUsed() {
         var before = used;
         used = false;
         return before;
     }
 
-    /** A large message stays: its body is in a file anyway, and Artemis counts the users of that file in the message object. */
+    /**
+     * Drops the content, unless this is a large message. Its body is in a file anyway, and Artemis counts the users of
+     * that file in the message object.
+     */
     void unload() {
         var loaded = content;
         if (loaded != null && !loaded.getMessage().isLargeMessage()) {
@@ -94,17 +104,21 @@ final class EvictableMessage implements PagedMessage {
         return loaded != null ? loaded : page.reload(this, offset).orElseGet(this::placeholder);
     }
 
-    /** The transaction id may have been erased from the page since the message was last read. */
+    /**
+     * Replaces the content after a reload. The transaction id is refreshed, because it may have been erased from the
+     * page since the last read.
+     */
     void reloaded(PagedMessage decoded) {
-        // An AMQP message is parsed on first use, during which other threads must not see it.
+        // Force parsing now. An AMQP message is parsed on first use, and other threads must not see it during that.
         decoded.getMessage().getScheduledDeliveryTime();
         transactionId = decoded.getTransactionID();
         content = decoded;
     }
 
     /**
-     * A page is deleted only when its messages are consumed or its queues are deleted, so this is never delivered. Artemis still
-     * looks at such messages for its bookkeeping, for example in a rollback, which an exception would leave half done.
+     * Returns an empty substitute for a message whose page was deleted. It is never delivered, because a page is
+     * deleted only when its messages are consumed or its queues are deleted. Artemis still accesses such messages for
+     * bookkeeping, for example in a rollback, which an exception would leave incomplete.
      */
     private PagedMessage placeholder() {
         return new PagedMessageImpl(new CoreMessage(messageId, 0).setAddress(page.address()), queueIds, transactionId);

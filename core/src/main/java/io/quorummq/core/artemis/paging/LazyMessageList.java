@@ -15,8 +15,8 @@ import org.apache.activemq.artemis.utils.collections.NodeStore;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes the place of the list in which Artemis keeps all messages of a page that is being read or written, so that only the
- * messages in the {@link PageCache} take memory. {@link Page} is final and offers no way to supply the list.
+ * Replaces the list in which Artemis keeps all messages of a page that is being read or written, so that only the
+ * messages in the {@link PageCache} use memory. {@link Page} is final and offers no way to supply the list.
  */
 public final class LazyMessageList implements LinkedList<PagedMessage> {
     private static final VarHandle MESSAGES = PrivateField.of(Page.class, "messages", LinkedList.class);
@@ -28,12 +28,14 @@ public final class LazyMessageList implements LinkedList<PagedMessage> {
         this.content = content;
     }
 
-    /** Makes a new page object take its messages from this content, which is not asked for until they are needed. */
+    /**
+     * Makes a new page object take its messages from the given content, which is not requested until they are needed.
+     */
     public static void install(Page page, Supplier<PageContent> content) {
         MESSAGES.setVolatile(page, new LazyMessageList(content));
     }
 
-    /** Tells a page object how many messages its file had, which Artemis would find out by reading them all. */
+    /** Sets the message count of a page object, which Artemis would otherwise determine by reading all messages. */
     public static void initializeCount(Page page, PageContent content) {
         var count = content.count();
         if (count > 0) {
@@ -104,7 +106,9 @@ public final class LazyMessageList implements LinkedList<PagedMessage> {
         return new UnsupportedOperationException("Messages can only be appended to a page");
     }
 
-    /** Also sees messages that are appended after it has reached the end. Ends early if the page is deleted. */
+    /**
+     * An iterator that also sees messages appended after it has reached the end. It ends early if the page is deleted.
+     */
     private static final class Cursor implements LinkedListIterator<PagedMessage> {
         private final PageContent page;
         private int number;

@@ -19,7 +19,7 @@ final class PageCache {
         this.bytesMax = bytesMax;
     }
 
-    /** Adds a message that is in memory but not in the cache, and evicts others as needed. */
+    /** Adds a loaded message to the cache and evicts others as needed. */
     synchronized void add(EvictableMessage message) {
         if (message.isCached) {
             return;
@@ -43,7 +43,7 @@ final class PageCache {
         message.unload();
     }
 
-    /** Removes the message but leaves it intact for those who still refer to it. */
+    /** Removes the message from the cache but keeps its content for any remaining references. */
     synchronized void remove(EvictableMessage message) {
         if (message.isCached) {
             unlink(message);

@@ -15,8 +15,8 @@ import org.apache.activemq.artemis.core.persistence.StorageManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The messages of one page, which are read from its file in small batches when they are needed and kept in the {@link PageCache}.
- * Reading holds the lock of this object, so that {@link #rewrite} leaves nothing behind that was read before the file changed.
+ * The messages of one page, which are read from its file in small batches on demand and kept in the {@link PageCache}.
+ * Reads hold this object's lock, so that nothing read before a {@link #rewrite} remains cached after it.
  */
 public final class PageContent {
     private final SimpleString address;
@@ -26,13 +26,16 @@ public final class PageContent {
     private final PagingMemory memory;
     private final PageCache cache;
 
-    /** Negative until the file has been scanned. */
+    /** The number of messages, or a negative value until the file has been scanned. */
     private volatile int count = -1;
 
     private long validBytes;
     private volatile boolean deleted;
 
-    /** By message number; null when empty. Guarded by the cache. Netty's map of ints takes linear time to remove consecutive keys. */
+    /**
+     * The cached messages by message number, or null when empty. Guarded by the cache. Netty's int map is not used,
+     * because it takes linear time to remove consecutive keys.
+     */
     private @Nullable Map<Integer, EvictableMessage> cached;
 
     public PageContent(
@@ -53,13 +56,13 @@ public final class PageContent {
         return address;
     }
 
-    /** The number of messages. The first call scans the file. */
+    /** Returns the number of messages. The first call scans the file. */
     public int count() {
         var known = count;
         return known >= 0 ? known : scan();
     }
 
-    /** The length of the file without an incomplete last record. */
+    /** Returns the length of the file, excluding an incomplete last record. */
     public synchronized long validBytes() {
         count();
         return validBytes;
@@ -80,7 +83,10 @@ public final class PageContent {
         return count;
     }
 
-    /** Shows readers a message that was just appended to the file. To be called by the only thread that writes the page. */
+    /**
+     * Makes a message that was just appended to the file visible to readers. Must be called by the page's single writer
+     * thread.
+     */
     public synchronized void written(PagedMessage message, int recordBytes) throws ActiveMQException {
         cache(new EvictableMessage(this, count, validBytes, recordBytes, message));
         validBytes += recordBytes;
@@ -88,7 +94,8 @@ public final class PageContent {
     }
 
     /**
-     * The message with this number, which must be less than {@link #count()}; null if the page was deleted.
+     * Returns the message with the given number, which must be less than {@link #count()}, or null if the page was
+     * deleted.
      *
      * @param offset where its record starts in the file
      */
@@ -98,7 +105,7 @@ public final class PageContent {
         return found != null || deleted ? found : load(number, offset);
     }
 
-    /** As {@link #message(int, long)} for a caller that does not know the offset. */
+    /** Returns a message like {@link #message(int, long)}, for a caller that does not know the offset. */
     @Nullable
     EvictableMessage message(int number) {
         var found = find(number);
@@ -115,7 +122,7 @@ public final class PageContent {
                 .orElse(null);
     }
 
-    /** Also decodes the messages that follow, since the same read brings their bytes. */
+    /** Loads a message and also decodes those that follow, since the same read returns their bytes. */
     private synchronized @Nullable EvictableMessage load(int number, long offset) {
         var batchBytes = memory.readAhead().batchBytes();
         return read(offset, records -> {
@@ -140,7 +147,7 @@ public final class PageContent {
         return message;
     }
 
-    /** Decodes an evicted message again; empty if the page was deleted. */
+    /** Decodes an evicted message again. Returns empty if the page was deleted. */
     synchronized Optional<PagedMessage> reload(EvictableMessage message, long offset) {
         return read(offset, records -> {
             requireNext(records);
@@ -168,7 +175,7 @@ public final class PageContent {
         }
     }
 
-    /** Changes bytes of the file in place while nobody reads it. Afterwards, readers see only the new bytes. */
+    /** Modifies the file in place while no reader is active. Afterward, readers see only the new bytes. */
     public synchronized void rewrite(FileChange change) throws Exception {
         change.apply();
         forEachCached(cache::evict);
@@ -183,7 +190,10 @@ public final class PageContent {
         });
     }
 
-    /** To be called before the file is deleted. Messages that are still in memory stay usable for those who refer to them. */
+    /**
+     * Marks the page as deleted. Must be called before the file is deleted. Messages that are still in memory remain
+     * usable through existing references.
+     */
     public void deleted() {
         deleted = true;
         forEachCached(cache::remove);
@@ -211,7 +221,10 @@ public final class PageContent {
         }
     }
 
-    /** Called by the cache. A message that is reloaded may have been decoded a second time meanwhile; that copy is evicted. */
+    /**
+     * Adds a message to this page's index. Called by the cache. If a reloaded message was decoded a second time in the
+     * meantime, that copy is evicted.
+     */
     void index(EvictableMessage message) {
         var copy = cached == null ? null : cached.get(message.getMessageNumber());
         if (copy != null) {
@@ -223,14 +236,14 @@ public final class PageContent {
         cached.put(message.getMessageNumber(), message);
     }
 
-    /** Called by the cache. */
+    /** Removes a message from this page's index. Called by the cache. */
     void removeFromIndex(EvictableMessage message) {
         if (cached != null && cached.remove(message.getMessageNumber()) != null && cached.isEmpty()) {
             cached = null;
         }
     }
 
-    /** A change to the file of a page that leaves all records where they are. */
+    /** A change to a page file that does not move any records. */
     public interface FileChange {
         void apply() throws Exception;
     }

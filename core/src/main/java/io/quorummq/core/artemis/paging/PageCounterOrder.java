@@ -19,13 +19,19 @@ import org.apache.activemq.artemis.core.transaction.impl.TransactionImpl;
  * after that reset would leave the queue's message count wrong until the address stops paging again.
  */
 public final class PageCounterOrder {
-    /** Only zero is ever added to it. A transaction has one operation for all counters, so any counter can register it. */
+    /**
+     * A dummy counter that is only ever incremented by zero. A transaction has one operation for all counters, so any
+     * counter can register it.
+     */
     private static final PageSubscriptionCounter PLACEHOLDER =
             new PageSubscriptionCounterImpl(new NullStorageManager(), -1);
 
     private PageCounterOrder() {}
 
-    /** To be called before the transaction pages or acknowledges a message. */
+    /**
+     * Registers the counter update as an early operation. Must be called before the transaction pages or acknowledges a
+     * message.
+     */
     public static void updateCountersFirst(Transaction tx) throws Exception {
         if (tx.getProperty(TransactionPropertyIndexes.PAGE_COUNT_INC) == null) {
             PLACEHOLDER.increment(tx, 0, 0);

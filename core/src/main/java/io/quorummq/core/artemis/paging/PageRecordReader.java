@@ -33,7 +33,7 @@ public final class PageRecordReader implements AutoCloseable {
     private int recordBytes;
 
     /**
-     * Opens a handle of its own on the file and positions the reader before the record that starts at the offset.
+     * Opens a separate handle on the file and positions the reader before the record that starts at the offset.
      *
      * @throws NoSuchFileException if the page was deleted
      */
@@ -66,17 +66,19 @@ public final class PageRecordReader implements AutoCloseable {
         return true;
     }
 
-    /** Where the current record starts; after the last record, where the valid part of the file ends. */
+    /** Returns where the current record starts or, after the last record, where the valid part of the file ends. */
     public long offset() {
         return offset;
     }
 
-    /** The length of the current record in the file. */
+    /** Returns the length of the current record in the file. */
     public int recordBytes() {
         return recordBytes;
     }
 
-    /** The transaction in which the current message was sent, or a negative number if there was none. */
+    /**
+     * Returns the id of the transaction in which the current message was sent, or a negative number if there was none.
+     */
     public long transactionId() throws Exception {
         return bytes(offset, recordBytes).getLong(TRANSACTION_ID_OFFSET);
     }

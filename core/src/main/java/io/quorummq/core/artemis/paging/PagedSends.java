@@ -13,12 +13,13 @@ import org.apache.activemq.artemis.core.transaction.TransactionOperationAbstract
 import org.jspecify.annotations.Nullable;
 
 /**
- * The paged messages of one address that must not be read yet, because earlier messages of the same producer may not have reached
- * their queues.
+ * Tracks the paged messages of one address that must not be read yet, because earlier messages of the same producer may
+ * not have reached their queues.
  *
- * <p>Artemis adds an unpaged message to its queues, and commits a page transaction, in a callback of the producer's operation
- * context. These callbacks run in order, but pages are read on another thread that does not wait for them. A paged message therefore
- * takes its turn in the same sequence of callbacks. It never waits for a client, only for writes that are already under way.
+ * <p>Artemis adds an unpaged message to its queues, and commits a page transaction, in a callback of the producer's
+ * operation context. These callbacks run in order, but pages are read on another thread that does not wait for them. A
+ * paged message is therefore released by a callback in the same sequence. It never waits for a client, only for writes
+ * that are already in progress.
  */
 public final class PagedSends {
     /** The transaction property that holds the {@link Addresses} of a transaction. */
@@ -26,7 +27,7 @@ public final class PagedSends {
 
     private final PagingStore store;
 
-    /** By message id: whether a queue has stopped reading at the message. */
+    /** The held messages by id. The value tells whether a queue has stopped reading at the message. */
     private final Map<Long, Boolean> held = new ConcurrentHashMap<>();
 
     /** A paging store that reports its sends. */
@@ -38,7 +39,9 @@ public final class PagedSends {
         this.store = store;
     }
 
-    /** To be called on the producer's thread, before the message is written to its page. */
+    /**
+     * Holds a message if necessary. Must be called on the producer's thread, before the message is written to its page.
+     */
     public void add(long messageId, @Nullable Transaction tx, OperationContext producer) {
         if (tx == null || !tx.isAllowPageTransaction()) {
             producer.executeOnCompletion(hold(messageId));
@@ -48,8 +51,9 @@ public final class PagedSends {
     }
 
     /**
-     * A commit reveals the paged messages of all addresses at the position of the very first one. The unpaged messages of the address
-     * that paged first precede that position, but those of another address may follow it.
+     * Returns whether this is the transaction's first paged message on an address other than the one that paged first.
+     * A commit reveals the paged messages of all addresses at the position of the very first one. The unpaged messages
+     * of the first address precede that position, but those of another address may follow it.
      */
     private boolean isFirstOfLaterAddress(Transaction tx) {
         if (tx.getProperty(ADDRESSES_PROPERTY) instanceof Addresses addresses) {
@@ -64,7 +68,7 @@ public final class PagedSends {
         return new Release(messageId);
     }
 
-    /** Whether a queue has to stop at this message. If so, it is prompted when it may continue. */
+    /** Returns whether a queue must stop at this message. If so, the queue is prompted when it can continue. */
     boolean isHeld(long messageId) {
         return !held.isEmpty() && held.replace(messageId, true) != null;
     }
@@ -83,7 +87,7 @@ public final class PagedSends {
     /** The addresses on whose pages a transaction has messages. */
     private record Addresses(PagedSends first, Set<PagedSends> later) {}
 
-    /** Releases a message whatever the outcome, because the messages of other producers wait behind it. */
+    /** Releases a message regardless of the outcome, because the messages of other producers wait behind it. */
     private final class Release extends TransactionOperationAbstract implements IOCallback {
         private final long messageId;
 

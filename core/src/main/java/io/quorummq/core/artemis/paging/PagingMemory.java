@@ -10,18 +10,32 @@ import java.util.function.Supplier;
 import org.apache.activemq.artemis.core.config.Configuration;
 import org.apache.activemq.artemis.core.paging.cursor.PageSubscription;
 
-/** The parts of an engine's memory budget that the pages of all its addresses share, and the decisions that follow from them. */
+/**
+ * Holds the parts of an engine's memory budget that the pages of all addresses share, and makes the paging decisions
+ * that depend on them.
+ */
 public final class PagingMemory {
-    /** An acknowledgement of a paged message: its position, two entries in the subscription, and the journal's index entry. */
+    /**
+     * The memory for the acknowledgement of a paged message: its position, two entries in the subscription, and the
+     * journal's index entry.
+     */
     private static final int ACKNOWLEDGEMENT_BYTES = 130;
 
-    /** Keeps the first paging queues from taking so much that the pages of later ones would exceed the share. */
+    /**
+     * The number of additional paging queues to assume, so that the first queues do not take so much that later ones
+     * would exceed the share.
+     */
     private static final int QUEUES_ASSUMED = 32;
 
-    /** With fewer messages, the files would cost more memory than the acknowledgements. */
+    /**
+     * The minimum number of messages per page. With fewer, the files would use more memory than the acknowledgements.
+     */
     private static final int PAGE_MESSAGES_MIN = 128;
 
-    /** Recounting after a start, and a rewind, decode one whole page at a time. */
+    /**
+     * The divisor that limits a page to a fraction of the heap. Recounting after a start and message replay both decode
+     * a whole page at a time.
+     */
     private static final int PAGES_IN_HEAP = 32;
 
     private static final int GLOBAL_SIZES_IN_HEAP = 3;
@@ -34,7 +48,11 @@ public final class PagingMemory {
     private final ReadAheadBudget readAhead;
     private final AtomicInteger pagingQueues = new AtomicInteger();
 
-    /** @param timer the engine's timer, which does not exist until the engine starts */
+    /**
+     * Divides the budget.
+     *
+     * @param timer supplies the engine's timer, which does not exist until the engine starts
+     */
     public PagingMemory(MemoryBudget budget, Supplier<ScheduledExecutorService> timer) {
         this.budget = budget;
         var cacheBytes = Math.min(CACHE_BYTES_MAX, budget.bytes(Share.PAGE_CACHE));
@@ -54,19 +72,19 @@ public final class PagingMemory {
         return readAhead;
     }
 
-    /** The estimated heap of the paged messages that are in memory. */
+    /** Returns the estimated heap use of the paged messages that are in memory. */
     public long cachedBytes() {
         return cache.bytes();
     }
 
-    /** Makes the queue that is given the returned subscription read ahead only as far as the budget allows. */
+    /** Wraps a subscription so that its queue reads ahead only as far as the budget allows. */
     public PageSubscription limitReadAhead(PageSubscription pages) {
         return new ReadAheadSubscription(pages, readAhead);
     }
 
     /**
-     * Lowers {@code global-max-size}, which by default is half of the heap, to what the budget can bear. It is the only limit for all
-     * addresses that block, fail or drop instead of paging.
+     * Lowers {@code global-max-size}, which defaults to half of the heap, to what the budget allows. It is the only
+     * limit on the total for addresses that block, fail or drop instead of paging.
      */
     public void limitGlobalSize(Configuration artemis) {
         var most = budget.heapBytes() / GLOBAL_SIZES_IN_HEAP;
@@ -81,8 +99,9 @@ public final class PagingMemory {
     }
 
     /**
-     * Whether a page with this content must be closed although it has not reached {@code page-size-bytes}. Each queue remembers its
-     * acknowledgements until a page is fully consumed, so the more queues page, the fewer messages a page may have.
+     * Returns whether a page of this size must be closed even though it has not reached {@code page-size-bytes}. Each
+     * queue remembers its acknowledgements until a page is fully consumed, so the more queues are paging, the fewer
+     * messages a page may have.
      */
     public boolean isPageFull(int messages, long bytes) {
         var acknowledgements = budget.count(Share.PAGE_ACKNOWLEDGEMENTS, ACKNOWLEDGEMENT_BYTES);
@@ -91,11 +110,12 @@ public final class PagingMemory {
     }
 
     /**
-     * Whether an address may keep further messages in memory instead of paging them. It may hold as much as remains free, so the
-     * first addresses never take everything. Only addresses that are being consumed may use the second half of the share.
+     * Returns whether an address may keep more messages in memory instead of paging them. It may hold as much as
+     * remains free, so the first addresses never take everything. Only addresses that are being consumed may use the
+     * second half of the share.
      *
      * @param addressBytes the memory of the address's unpaged messages
-     * @param totalBytes the same for all addresses together
+     * @param totalBytes the memory of the unpaged messages of all addresses
      */
     public boolean hasRoomForUnpaged(long addressBytes, long totalBytes, BooleanSupplier isConsumed) {
         var share = budget.bytes(Share.UNPAGED_MESSAGES);

@@ -29,13 +29,19 @@ import org.slf4j.LoggerFactory;
 final class ReadAheadBudget {
     private static final Logger LOG = LoggerFactory.getLogger(ReadAheadBudget.class);
 
-    /** A reference to an evicted message, with its entries in the subscription and in a consumer's deliveries. */
+    /**
+     * The memory for a reference to an evicted message, including its entries in the subscription and in a consumer's
+     * deliveries.
+     */
     private static final int REFERENCE_BYTES = 450;
 
-    /** A full batch of a CMQ receive. */
+    /** The number of messages that every queue may hold, which is a full CMQ receive batch. */
     private static final int GUARANTEED_MESSAGES = 16;
 
-    /** A single queue may take four fifths of the share. */
+    /**
+     * The multiple of the free references that one queue may hold. A single queue can therefore take four fifths of the
+     * share.
+     */
     private static final int MULTIPLE_OF_FREE = 4;
 
     private static final int EXTENSION_MESSAGES = 1024;
@@ -43,7 +49,7 @@ final class ReadAheadBudget {
     private static final Duration CHECK_PERIOD = Duration.ofMillis(100);
     private static final long CHECKS_BETWEEN_WARNINGS = Duration.ofMinutes(5).dividedBy(CHECK_PERIOD);
 
-    /** Half of the share; the other half is for extensions. */
+    /** The number of references that fit in half of the share. The other half is for extensions. */
     private final long references;
 
     private final long cacheBytes;
@@ -53,7 +59,7 @@ final class ReadAheadBudget {
     /** The windows that are charged or active. */
     private final Set<ReadAheadWindow> open = new HashSet<>();
 
-    /** The windows with consumers that were denied a read, the one that has waited longest first. */
+    /** The windows with consumers that were denied a read, longest waiting first. */
     private final Set<ReadAheadWindow> blocked = new LinkedHashSet<>();
 
     private long charged;
@@ -69,12 +75,15 @@ final class ReadAheadBudget {
         this.timer = timer;
     }
 
-    /** How much memory the messages that are decoded in one read of a page file may take. */
+    /** Returns the maximum memory for the messages that are decoded in one read of a page file. */
     long batchBytes() {
         return Math.min(BATCH_BYTES_MAX, cacheBytes / 4 / Math.max(1, pagingQueues.getAsInt()));
     }
 
-    /** Whether the queue may read one more message now. If not, it is prompted again when it may, provided it has consumers. */
+    /**
+     * Returns whether the queue may read another message now. If not, and it has consumers, it is prompted when it may
+     * continue.
+     */
     synchronized boolean mayRead(ReadAheadWindow window) {
         if (window.isClosed) {
             return false;
@@ -90,7 +99,7 @@ final class ReadAheadBudget {
         return false;
     }
 
-    /** To be called when the queue is deleted. */
+    /** Releases the window's share. Must be called when the queue is deleted. */
     synchronized void close(ReadAheadWindow window) {
         window.isClosed = true;
         blocked.remove(window);
@@ -142,7 +151,10 @@ final class ReadAheadBudget {
         }
     }
 
-    /** Queues are asked for their consumers and prompted outside the lock, because they call {@link #mayRead} under their own. */
+    /**
+     * Unblocks the queues that may read again. Queues are queried and prompted outside the lock, because they call
+     * {@link #mayRead} while holding their own.
+     */
     private void check() {
         var candidates = beginCheck();
         for (var window : candidates) {
@@ -178,7 +190,10 @@ final class ReadAheadBudget {
         return hasRoom(window) && blocked.remove(window);
     }
 
-    /** A further extension without progress comes from the ordinary half, so that consumers that never acknowledge leave the other. */
+    /**
+     * Grants a stalled queue an extension. Repeated extensions without progress come from the ordinary half, so that
+     * consumers that never acknowledge cannot use up the reserved half.
+     */
     private void extend(ReadAheadWindow window) {
         var limit = window.extendedLimit == 0 ? 2 * references : references;
         var extension = Math.min(EXTENSION_MESSAGES, references / 4);

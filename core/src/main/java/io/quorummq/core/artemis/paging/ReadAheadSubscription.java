@@ -21,7 +21,10 @@ final class ReadAheadSubscription extends ForwardingPageSubscription {
         this.budget = budget;
     }
 
-    /** The first iterator is the one that the queue requests in its constructor. */
+    /**
+     * Returns a limited iterator on the first call, which the queue makes in its constructor, and unlimited ones
+     * afterward.
+     */
     @Override
     public PageIterator iterator() {
         if (window != null) {

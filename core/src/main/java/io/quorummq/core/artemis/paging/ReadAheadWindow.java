@@ -12,7 +12,10 @@ import org.apache.activemq.artemis.utils.SizeAwareMetric;
  * counters, so no way of removing a message can leak budget. The budget's lock guards the mutable state; nothing here locks the queue.
  */
 final class ReadAheadWindow {
-    /** Unlike the queue's public counters, this includes messages that were read but not yet added to its list. */
+    /**
+     * The size of the waiting messages. Unlike the queue's public counters, it includes messages that were read but not
+     * yet added to its list.
+     */
     private static final VarHandle WAITING = PrivateField.of(QueueImpl.class, "queueMemorySize", SizeAwareMetric.class);
 
     private final Queue queue;
@@ -26,7 +29,10 @@ final class ReadAheadWindow {
     /** Whether a consumer has a selector, and so may need messages from far behind the head of the queue. */
     boolean isSelective;
 
-    /** How many references the queue may hold in any case, because its consumers had stalled; 0 if they have not. */
+    /**
+     * The number of references that the queue may hold regardless of the budget because its consumers stalled, or 0 if
+     * they have not.
+     */
     long extendedLimit;
 
     /** The count of acknowledgements when the queue was last checked for progress. */
@@ -42,12 +48,12 @@ final class ReadAheadWindow {
         return queue;
     }
 
-    /** Messages that no consumer has taken yet. */
+    /** Returns the count and size of the messages that no consumer has taken yet. */
     SizeAwareMetric waiting() {
         return (SizeAwareMetric) WAITING.get((QueueImpl) queue);
     }
 
-    /** Messages that are waiting, prefetched or not yet acknowledged. */
+    /** Returns the number of messages that are waiting, prefetched or not yet acknowledged. */
     long held() {
         return waiting().getElements() + queue.getDeliveringCount();
     }

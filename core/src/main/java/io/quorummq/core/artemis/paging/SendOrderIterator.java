@@ -29,7 +29,10 @@ public final class SendOrderIterator implements PageIterator {
     /** The message that {@code tryNext} has found. */
     private static final VarHandle FOUND = PrivateField.of(CURSOR, "cachedNext", PagedReference.class);
 
-    /** The skipped messages whose transactions have been committed since. It is a list, and its own lock. */
+    /**
+     * The skipped messages whose transactions have since been committed. The collection is a list and serves as its own
+     * lock.
+     */
     private static final VarHandle SKIPPED = PrivateField.of(CURSOR, "redeliveries", Queue.class);
 
     private static final Comparator<PagedReference> PAGE_ORDER = Comparator.comparing(
@@ -40,14 +43,17 @@ public final class SendOrderIterator implements PageIterator {
     private final List<PagedReference> skipped;
     private final PagedSends sends;
 
-    @SuppressWarnings("unchecked") // as Artemis declares it
+    @SuppressWarnings("unchecked") // The cast matches the field's declaration in Artemis.
     private SendOrderIterator(PageIterator cursor, PagedSends sends) {
         this.cursor = cursor;
         this.skipped = (List<PagedReference>) (Queue<PagedReference>) SKIPPED.get(cursor);
         this.sends = sends;
     }
 
-    /** Opens the iterator through which a queue reads ahead. A subscription that wraps Artemis' iterator has to use this itself. */
+    /**
+     * Opens the iterator through which a queue reads ahead. A subscription that wraps Artemis' iterator must call this
+     * itself.
+     */
     public static PageIterator open(PageSubscription pages) {
         var cursor = pages.iterator();
         return CURSOR.isInstance(cursor) && pages.getPagingStore() instanceof PagedSends.Source store
@@ -65,8 +71,8 @@ public final class SendOrderIterator implements PageIterator {
                 if (result != NextResult.hasElements || next == null) {
                     return result;
                 }
-                // Artemis notices that a skipped message has been deleted meanwhile only when it is asked a second
-                // time.
+                // Ask again, because Artemis notices only on the second call that a skipped message has been deleted in
+                // the meantime.
                 if (next != known) {
                     continue;
                 }
@@ -84,7 +90,9 @@ public final class SendOrderIterator implements PageIterator {
         return (PagedReference) FOUND.getVolatile(cursor);
     }
 
-    /** Returns false if no skipped message has to be read before this one. */
+    /**
+     * Defers this message until the skipped messages that precede it have been read. Returns false if there are none.
+     */
     private boolean moveBehindEarlierMessages(PagedReference next) {
         synchronized (skipped) {
             var earlier = 0;

@@ -16,43 +16,54 @@ import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerBasePlugin;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 
 /**
- * A part of the engine that keeps or does something of its own. It is made anew for each leadership, and takes its turn after those
- * that are listed before it.
+ * A component of the engine with its own state or background work. Parts are recreated each time the node becomes the
+ * leader, and are invoked in the order in which they are listed.
  */
 public interface EnginePart extends AutoCloseable {
-    /** What Artemis calls when something happens: the part itself, where it is a plugin. */
+    /** Returns the Artemis plugins to register. By default this is the part itself, if it is a plugin. */
     default List<ActiveMQServerBasePlugin> plugins() {
         return this instanceof ActiveMQServerBasePlugin plugin ? List.of(plugin) : List.of();
     }
 
     /**
-     * What reads its records of the message journal, by their types. Types of ours count up from 100, each belongs to one part, and an
-     * update holds all that its record says.
+     * Returns the readers for this part's message journal records, keyed by record type. QuorumMQ's types count up from
+     * 100, each belongs to one part, and an update must contain the record's complete state.
      */
     default Map<Byte, Consumer<RecordInfo>> recordReaders() {
         return Map.of();
     }
 
-    /** What decides which messages this queue gets, if it is a queue of the part's own whose filter is no text. */
+    /** Returns the filter for a queue that this part owns, if that filter cannot be expressed as a selector string. */
     default Optional<Filter> filterOf(SimpleString queue) {
         return Optional.empty();
     }
 
-    /** How a queue, which is being made, reads its pages: by what Artemis made for it, or by something around that. */
+    /**
+     * Returns the page subscription for a queue that is being created: either the one that Artemis created or a wrapper
+     * around it.
+     */
     default PageSubscription pagesOf(QueueConfiguration queue, PageSubscription pages) {
         return pages;
     }
 
-    /** The message, which this transaction is about to remove from its queue, comes to it once more when it is due. */
+    /**
+     * Called when a transaction is about to remove a message from its queue temporarily. The message returns when it is
+     * due.
+     */
     default void postponed(Transaction tx, Queue queue, MessageReference ref) throws Exception {}
 
-    /** Loads what it has stored otherwise: queues, messages and records are there, but no message moves and no client is let in yet. */
+    /**
+     * Loads the part's remaining state. Queues, messages and records are available, but no message is being delivered
+     * and no client is connected yet.
+     */
     default void load() {}
 
-    /** Begins its work; clients have been let in. */
+    /** Starts the part's work, after the acceptors have opened. */
     default void start() {}
 
-    /** Ends its work, right before the engine stops. Called without {@link #start} if the engine did not start. */
+    /**
+     * Stops the part's work just before the engine stops. Called without {@link #start} if the engine failed to start.
+     */
     @Override
     default void close() {}
 }

@@ -6,8 +6,8 @@ import java.util.Optional;
 import org.apache.activemq.artemis.api.core.SimpleString;
 
 /**
- * The queues that parts of the engine keep for themselves, {@code quorummq.<part>.<id>}: each at an address of its own name, but for
- * those that are bound to a topic. No client may send there or receive from there, and no list shows them.
+ * The kinds of internal queues that engine parts use, named {@code quorummq.<part>.<id>}. Each has an address with the
+ * same name, except for those bound to a topic. Clients cannot send to or receive from them, and they are not listed.
  */
 public enum InternalQueues {
     DELAY("delay", "delayed messages"),
@@ -23,34 +23,34 @@ public enum InternalQueues {
         this.content = content;
     }
 
-    /** Those that the queue of this name is one of; none for a queue of a client's. */
+    /** Returns the kind of internal queue with this name, or empty for a client's queue. */
     public static Optional<InternalQueues> of(SimpleString name) {
         return name.toString().startsWith(PREFIX)
                 ? Arrays.stream(values()).filter(queues -> queues.include(name)).findFirst()
                 : Optional.empty();
     }
 
-    /** Whether the queue of this name is one of these. */
+    /** Returns whether the named queue is of this kind. */
     public boolean include(SimpleString name) {
         return name.toString().startsWith(prefix);
     }
 
-    /** The name of the queue with this id. */
+    /** Returns the name of the queue with the given id. */
     public SimpleString name(String id) {
         return SimpleString.of(prefix + id);
     }
 
-    /** The id of the queue of this name, if it is one of these. */
+    /** Returns the id of the named queue, if it is of this kind. */
     public Optional<String> id(SimpleString name) {
         return include(name) ? Optional.of(name.toString().substring(prefix.length())) : Optional.empty();
     }
 
-    /** What they hold, in a few words. */
+    /** Returns a short description of what queues of this kind hold. */
     public String content() {
         return content;
     }
 
-    /** What matches the addresses of all of them. */
+    /** Returns the wildcard pattern that matches the addresses of all queues of this kind. */
     public String match() {
         return prefix + "#";
     }

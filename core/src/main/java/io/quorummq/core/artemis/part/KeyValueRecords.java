@@ -8,16 +8,16 @@ import java.util.stream.Collectors;
 import org.apache.activemq.artemis.core.persistence.StorageManager;
 import org.apache.activemq.artemis.core.persistence.config.PersistedKeyValuePair;
 
-/** Small records of one kind, by their keys: in the bindings journal, which is read before the queues are made. */
+/** Stores small key-value records of one kind in the bindings journal, which is read before the queues are created. */
 public final class KeyValueRecords {
     private final String kind;
     private final Supplier<StorageManager> storage;
 
     /**
-     * Reads and writes the records of this kind.
+     * Creates the store for one kind of record.
      *
-     * @param kind {@code quorummq.} and what they are about, as it is stored
-     * @param storage where they lie, once the engine has been started
+     * @param kind the stored name of the kind: {@code quorummq.} followed by its subject
+     * @param storage supplies the storage manager once the engine has started
      */
     public KeyValueRecords(String kind, Supplier<StorageManager> storage) {
         this.kind = kind;
@@ -35,12 +35,12 @@ public final class KeyValueRecords {
                 .map(PersistedKeyValuePair::getValue);
     }
 
-    /** Stores a record in place of the one with its key, if there is one; durable on return. */
+    /** Stores a record, replacing any with the same key, and returns when it is durable. */
     public void store(String key, String value) throws Exception {
         storage.get().storeKeyValuePair(new PersistedKeyValuePair(kind, key, value));
     }
 
-    /** Does not wait until the deletion is durable: after a crash the record may be there again. */
+    /** Deletes a record without waiting for durability, so the record may reappear after a crash. */
     public void delete(String key) throws Exception {
         storage.get().deleteKeyValuePair(kind, key);
     }

@@ -5,7 +5,10 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.lang.reflect.Field;
 
-/** A field of a library for which it offers no other way; a version that lacks it is noticed when the class that needs it is loaded. */
+/**
+ * Provides access to private fields of libraries that offer no alternative. A library version that lacks a field is
+ * detected when the class that needs it is loaded.
+ */
 public final class PrivateField {
     private PrivateField() {}
 
@@ -17,7 +20,7 @@ public final class PrivateField {
         }
     }
 
-    /** The value of a static field. */
+    /** Returns the value of a static field. */
     public static Object ofStatic(Class<?> owner, String name) {
         try {
             return accessible(owner, name).get(null);
@@ -35,7 +38,7 @@ public final class PrivateField {
         }
     }
 
-    /** For a field that is final, or whose type is not public. */
+    /** Returns an accessible field. Use this for a field that is final or whose type is not public. */
     public static Field writable(Class<?> owner, String name) {
         try {
             return accessible(owner, name);
@@ -44,7 +47,7 @@ public final class PrivateField {
         }
     }
 
-    /** Reads a field from {@link #writable}. */
+    /** Reads a field obtained from {@link #writable}. */
     public static Object get(Field field, Object owner) {
         try {
             return field.get(owner);

@@ -7,21 +7,24 @@ import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.api.core.SimpleString;
 
-/** The Artemis address of a CMQ queue. The queue there is named like its address, and so is what is stored of it by name. */
+/**
+ * Maps CMQ queue names to Artemis addresses. The Artemis queue has the same name as its address, and that name is also
+ * the key of the queue's stored records.
+ */
 public final class QueueAddress {
     private QueueAddress() {}
 
-    /** Where messages for the queue of this name go. */
+    /** Returns the address of the named queue. */
     public static SimpleString of(QueueName name) {
         return SimpleString.of(name.address());
     }
 
-    /** What CMQ callers name the queue at this address, if CMQ's grammar lets them name it. */
+    /** Returns the CMQ name of the queue at this address, or empty if it is not a valid CMQ name. */
     public static Optional<QueueName> nameOf(SimpleString address) {
         return QueueName.at(address.toString());
     }
 
-    /** The queue at this address as CMQ callers make it: it stays when nobody uses it. */
+    /** Returns the configuration of a queue created through the CMQ API, which is durable and is not auto-deleted. */
     public static QueueConfiguration queue(SimpleString address) {
         return QueueConfiguration.of(address)
                 .setAddress(address)

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** What the parts of the engine have in common, and build on. */
+/** The common interface and utilities of the engine's parts. */
 @NullMarked
 package io.quorummq.core.artemis.part;
 

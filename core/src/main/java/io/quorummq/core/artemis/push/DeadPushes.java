@@ -21,7 +21,7 @@ import org.apache.activemq.artemis.core.settings.impl.AddressSettings;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Takes messages out of a subscription that its endpoint will not take. */
+/** Dead-letters or discards the messages of a subscription that could not be pushed to its endpoint. */
 final class DeadPushes {
     private static final Logger LOG = LoggerFactory.getLogger(DeadPushes.class);
     private static final Duration WARNING_PAUSE = Duration.ofMinutes(1);
@@ -33,11 +33,11 @@ final class DeadPushes {
     private Instant nextWarning = Instant.MIN;
 
     enum Outcome {
-        /** Its dead-letter queue has the message. */
+        /** The message was moved to a dead-letter queue. */
         KEPT,
-        /** There is no dead-letter queue for it. */
+        /** The message was discarded because there is no dead-letter queue. */
         LOST,
-        /** Its dead-letter queue does not take the message now. */
+        /** The message stays in its queue because the dead-letter queue cannot accept it now. */
         STAYS
     }
 
@@ -47,7 +47,11 @@ final class DeadPushes {
         this.clock = clock;
     }
 
-    /** @param own the dead-letter queue of the subscription; one that is gone counts as none */
+    /**
+     * Moves a message to a dead-letter queue, or discards it if there is none.
+     *
+     * @param own the subscription's dead-letter queue, which is ignored if it has been deleted
+     */
     Outcome giveUp(GateQueue queue, MessageReference ref, Optional<QueueName> own, String reason) throws Exception {
         var target = own.map(QueueAddress::of).filter(name -> server.locateQueue(name) != null);
         if (target.isPresent()) {
@@ -64,7 +68,7 @@ final class DeadPushes {
         return Outcome.LOST;
     }
 
-    /** Of a dead endpoint there may be thousands a second. */
+    /** Logs a rate-limited warning, because an unreachable endpoint can cause thousands of discards per second. */
     private synchronized void warn(GateQueue queue, String reason) {
         lost++;
         if (clock.instant().isBefore(nextWarning)) {
@@ -87,7 +91,8 @@ final class DeadPushes {
         if (settings.isAutoCreateDeadLetterResources()) {
             makeQueue(queue.getAddress(), settings);
         }
-        queue.incDelivering(ref); // as those are that other consumers give up
+        // Count the message as being in delivery, like those that other consumers dead-letter.
+        queue.incDelivering(ref);
         if (deadLetters.moveAsConfigured(queue, ref, settings.getDeadLetterAddress(), reason)) {
             return true;
         }
@@ -95,7 +100,7 @@ final class DeadPushes {
         return false;
     }
 
-    /** As Artemis makes one for each address where {@code broker.xml} asks for it. */
+    /** Creates the per-address dead-letter queue, as Artemis does when {@code broker.xml} enables this. */
     private void makeQueue(SimpleString address, AddressSettings settings) throws Exception {
         var name = settings.getDeadLetterQueuePrefix().concat(address).concat(settings.getDeadLetterQueueSuffix());
         if (server.locateQueue(name) != null) {
@@ -110,7 +115,7 @@ final class DeadPushes {
                             .setAutoCreateAddress(true),
                     true);
         } catch (ActiveMQQueueExistsException madeMeanwhile) {
-            // all the better
+            // The queue was created concurrently, which is fine.
         }
     }
 }

@@ -38,13 +38,13 @@ import org.apache.activemq.artemis.core.server.impl.AckReason;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The queue of one subscription: whoever posts its messages leases them as a CMQ caller does. */
+/** The queue of one HTTP subscription. The pusher leases its messages in the same way as a CMQ caller. */
 final class LeasedPushes implements PushQueue {
     private static final Logger LOG = LoggerFactory.getLogger(LeasedPushes.class);
     private static final Duration FOREVER = Duration.ofDays(36_500);
-    /** How long a topic keeps a message for an endpoint, as CMQ's do. */
+    /** How long a topic retains a message for an endpoint, as in CMQ. */
     private static final Duration RETENTION = Duration.ofDays(1);
-    /** Until a dead-letter queue is asked again that does not take a message. */
+    /** The delay before retrying a dead-letter queue that did not accept a message. */
     private static final Duration DEAD_LETTERS_PAUSE = Duration.ofMinutes(10);
 
     private static final int SETTLING_SECONDS_MAX = 60;
@@ -60,17 +60,23 @@ final class LeasedPushes implements PushQueue {
     private final long bytesMax;
     private volatile Subscription subscription;
 
-    /** Messages that are being settled: until that is stored, the next one would come too early where order matters. */
+    /**
+     * The number of messages that are being settled. An ordered subscription must not deliver the next message until
+     * the settlement is stored.
+     */
     private final AtomicInteger unsettled = new AtomicInteger();
 
-    /** Every message is taken, also one that is too large to be read. */
+    /** Leases every message, including one that is too large to be read. */
     private final Reading<Leased> reading = new Reading<>() {
         @Override
         public boolean canRead(MessageReference ref, BodySize sizes) {
             return true;
         }
 
-        /** Where order matters, one at a time, and none while another is leased or waits for its next attempt. */
+        /**
+         * For an ordered subscription, allows only one message at a time, and none while another is leased or waiting
+         * for a retry.
+         */
         @Override
         public boolean isReady(int taken) {
             return !isOrdered()
@@ -86,19 +92,23 @@ final class LeasedPushes implements PushQueue {
         }
     };
 
-    /** A message under its lease. */
+    /** A message and its lease. */
     private record Leased(MessageReference ref, Lease lease) {
         ReceiptHandle handle() {
             return new ReceiptHandle(lease.handle());
         }
     }
 
-    /** What becomes of a message that is off its lease. */
+    /** The action applied to a message after it has been taken off its lease. */
     private interface Settlement {
         void of(MessageReference ref) throws Exception;
     }
 
-    /** @param bytesMax how much may wait in the queue */
+    /**
+     * Creates the push queue of a subscription.
+     *
+     * @param bytesMax the maximum size of the queue's backlog
+     */
     LeasedPushes(
             ActiveMQServer server,
             EngineContext context,
@@ -144,7 +154,10 @@ final class LeasedPushes implements PushQueue {
                 });
     }
 
-    /** A message that cannot be read does not hold back the others of its batch. */
+    /**
+     * Adds a message to the batch, or dead-letters it if it cannot be pushed. An unreadable message does not hold back
+     * the rest of its batch.
+     */
     private void addOrGiveUp(Leased leased, List<PushMessage> messages) {
         try {
             reasonAgainst(leased.ref())
@@ -165,7 +178,7 @@ final class LeasedPushes implements PushQueue {
         throw failure instanceof RuntimeException e ? e : new IllegalStateException(failure);
     }
 
-    /** Why a message cannot be posted, if it cannot. */
+    /** Returns the reason why a message cannot be pushed, if there is one. */
     private Optional<String> reasonAgainst(MessageReference ref) {
         if (!new BodySize(context.budget()).fitsCmq(ref)) {
             return Optional.of("too large to be pushed");
@@ -264,8 +277,9 @@ final class LeasedPushes implements PushQueue {
     }
 
     /**
-     * For a long time in a bucket: an endpoint that is dead must not fill the memory. Where order matters only one message waits, and
-     * has to find its place again.
+     * Hides a message until its next attempt. A long delay is spent in a bucket, so that an unreachable endpoint cannot
+     * fill the memory. An ordered subscription is the exception: only one of its messages waits, and that message must
+     * keep its position.
      */
     private void hide(MessageReference ref, Duration delay) throws Exception {
         var due = context.now() + delay.toMillis();
@@ -286,7 +300,7 @@ final class LeasedPushes implements PushQueue {
         gate.addSorted(ref, false);
     }
 
-    /** On the queue's own thread. A message whose lease has ended is left to who has it next. */
+    /** Settles a message on the queue's executor. A message whose lease has expired is left to its next receiver. */
     private CompletionStage<Void> settle(ReceiptHandle handle, Settlement settlement) {
         var settled = new CompletableFuture<Void>();
         unsettled.incrementAndGet();
@@ -295,7 +309,7 @@ final class LeasedPushes implements PushQueue {
         } catch (RejectedExecutionException stopping) {
             settled.completeExceptionally(stopping);
         }
-        // an engine that stops may forget what it was told
+        // Use a timeout, because a stopping engine may drop submitted tasks.
         return settled.orTimeout(SETTLING_SECONDS_MAX, TimeUnit.SECONDS).whenComplete((done, failure) -> {
             unsettled.decrementAndGet();
             if (isOrdered()) {
@@ -320,15 +334,18 @@ final class LeasedPushes implements PushQueue {
         try {
             settlement.of(ref);
         } catch (Throwable e) {
-            gate.addSorted(ref, true); // else it would be in no queue until the next engine loads it
+            gate.addSorted(ref, true); // Otherwise the message would be in no queue until the next engine loads it.
             gate.deliverAsync();
             throw e;
         }
     }
 
-    // --- what nobody asks for ----------------------------------------------------------------------------------------
+    // Background enforcement of the retention and backlog limits.
 
-    /** Gives up what waits for longer than topics keep messages, and the oldest of what is too much. */
+    /**
+     * Dead-letters or discards messages that exceed the topic retention, and the oldest messages of a backlog that
+     * exceeds its limit.
+     */
     CompletionStage<Void> giveUpOldest() {
         var first = gate.peekFirstMessage();
         var excess = gate.getPersistentSize() - bytesMax;

@@ -18,7 +18,10 @@ import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerQueuePlugin;
 import org.jspecify.annotations.Nullable;
 
-/** Hands the queues of subscriptions to HTTP endpoints to who posts what is in them, for as long as this engine runs. */
+/**
+ * Passes the queues of HTTP push subscriptions to the listener that posts their messages, for as long as this engine
+ * runs.
+ */
 public final class PushQueues implements EnginePart, ActiveMQServerQueuePlugin {
     private final ActiveMQServer server;
     private final EngineContext context;
@@ -29,10 +32,10 @@ public final class PushQueues implements EnginePart, ActiveMQServerQueuePlugin {
     private @Nullable ScheduledFuture<?> scan;
 
     /**
-     * Hands over nothing yet.
+     * Creates the engine part without opening any queue yet.
      *
-     * @param bytesMax how much may wait for one endpoint
-     * @param pause between two looks for what has waited too long, or is too much
+     * @param bytesMax the maximum backlog of one endpoint, in bytes
+     * @param pause the interval between scans for messages that are too old or exceed the backlog limit
      */
     public PushQueues(ActiveMQServer server, EngineContext context, long bytesMax, Duration pause) {
         this.server = server;
@@ -41,7 +44,7 @@ public final class PushQueues implements EnginePart, ActiveMQServerQueuePlugin {
         this.pause = pause;
     }
 
-    /** Hands over the queues that there are, and from now on those that are made. */
+    /** Passes all existing push queues to the listener, as well as every push queue that is created later. */
     public void pushTo(PushListener pusher) {
         listener = pusher;
         context.queues().all().forEach(this::open);

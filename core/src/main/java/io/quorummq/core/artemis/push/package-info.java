@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** The queues of subscriptions to HTTP endpoints, for whoever posts what is in them. */
+/** Exposes the queues of HTTP push subscriptions to the component that posts their messages to the endpoints. */
 @NullMarked
 package io.quorummq.core.artemis.push;
 

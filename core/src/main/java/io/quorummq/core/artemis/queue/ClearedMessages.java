@@ -14,8 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The messages that a consumer or an open transaction had when their queue was cleared. They are deleted at once, durably; whoever
- * has one may still acknowledge it, and when it is given back, it is gone.
+ * Tracks the messages that a consumer or an open transaction held when their queue was cleared. These messages are
+ * deleted durably at once. The holder may still acknowledge such a message; if the holder releases it instead, it is
+ * discarded.
  */
 final class ClearedMessages {
     private static final Logger LOG = LoggerFactory.getLogger(ClearedMessages.class);
@@ -24,10 +25,13 @@ final class ClearedMessages {
     private final GateQueue queue;
     private final StorageManager storage;
 
-    /** Up to this place in the order of the queue all messages are deleted. */
+    /** All messages up to and including this sequence number of the queue are deleted. */
     private volatile long last;
 
-    /** Those that somebody still has, and the record by which one on a page is deleted until its page is told. */
+    /**
+     * The cleared messages that are still held. A paged message maps to the ID of the journal record that marks it as
+     * deleted until the acknowledgement reaches its page.
+     */
     private final IdentityHashMap<MessageReference, Long> held = new IdentityHashMap<>();
 
     private final Set<MessageReference> endedMeanwhile = Collections.newSetFromMap(new IdentityHashMap<>());
@@ -39,7 +43,7 @@ final class ClearedMessages {
         this.storage = storage;
     }
 
-    /** All that is or was in the queue now. */
+    /** Marks every message that has entered the queue so far as cleared. */
     void add() {
         synchronized (queue) {
             var next = new MessageReferenceImpl();
@@ -48,19 +52,25 @@ final class ClearedMessages {
         }
     }
 
-    /** Whether the message was in the queue when that was cleared. */
+    /** Returns whether the message was in the queue when the queue was cleared. */
     boolean contains(MessageReference ref) {
-        var place = ref.getSequence(); // none yet while it is being delivered directly
+        var place = ref.getSequence(); // A message has no sequence number yet while it is being delivered directly.
         return place <= last && place > 0;
     }
 
-    /** Whether the message was cleared before the engine started, by which a branch has it that was prepared before. */
+    /**
+     * Returns whether the message was cleared before the engine started. An XA branch that was prepared before the
+     * start can still hold such a message.
+     */
     boolean containedBeforeStart(MessageReference ref) {
         return ref instanceof QueryPagedReferenceImpl paged
                 && queue.getPageSubscription().isAcked(paged.getPagedMessage());
     }
 
-    /** To be called before one looks who has messages: from now on it is noted who has one no more. */
+    /**
+     * Starts recording which cleared messages are no longer held. Must be called before collecting the messages that
+     * consumers and transactions hold.
+     */
     synchronized void beginSearch() {
         searches++;
     }
@@ -72,7 +82,10 @@ final class ClearedMessages {
         }
     }
 
-    /** Deletes those of these messages that are cleared, though somebody has them; answers how many. */
+    /**
+     * Deletes those of the given messages that are cleared, although they are still held, and returns how many were
+     * deleted.
+     */
     synchronized int delete(Collection<MessageReference> received) throws Exception {
         var before = held.size();
         for (var ref : received) {
@@ -84,7 +97,10 @@ final class ClearedMessages {
         return count - before;
     }
 
-    /** Twice in the journal if it is acknowledged later, which does no harm; the engine needs to hear it from who has the message. */
+    /**
+     * Stores the deletion of a held message. If the message is acknowledged later, the journal contains the deletion
+     * twice. That is harmless, and Artemis still needs the acknowledgement from the holder.
+     */
     private long store(MessageReference ref) throws Exception {
         var lease = queue.table().lease(ref.getMessageID());
         if (lease.isPresent()) {
@@ -102,7 +118,7 @@ final class ClearedMessages {
         return NO_RECORD;
     }
 
-    /** Nobody has the message any more, and the engine has deleted it. */
+    /** Records that the message is no longer held and that the engine has deleted it. */
     void ended(MessageReference ref) {
         if (contains(ref)) {
             end(ref);
@@ -129,7 +145,7 @@ final class ClearedMessages {
         }
     }
 
-    /** How many of the messages in delivery are none of the queue any more. */
+    /** Returns how many of the messages in delivery no longer belong to the queue because it was cleared. */
     int count(int delivering) {
         return Math.min(count, delivering);
     }

@@ -5,8 +5,9 @@ import io.quorummq.core.artemis.part.KeyValueRecords;
 import org.apache.activemq.artemis.core.persistence.StorageManager;
 
 /**
- * How far a queue was cleared: its delayed messages lie in buckets among those of other queues, and are not looked for at
- * once. Those that were stored first under a smaller number than this are deleted, wherever they are met.
+ * Stores the storage ID up to which a queue was cleared. The queue's delayed messages share buckets with those of other
+ * queues, so clearing does not search for them. Instead, a message whose original storage ID is below this watermark is
+ * deleted whenever it is encountered.
  */
 public final class Clearing {
     private final GateQueue queue;
@@ -29,14 +30,14 @@ public final class Clearing {
         return clearedBelow;
     }
 
-    /** All that was stored until now is deleted; durable on return. */
+    /** Marks all messages stored so far as deleted. The change is durable when this method returns. */
     void clear() throws Exception {
         var next = storage.generateID();
         records.store(key(), Long.toString(next));
         clearedBelow = next;
     }
 
-    /** The queue is deleted. */
+    /** Deletes the stored watermark when the queue is deleted. */
     void forget() throws Exception {
         if (clearedBelow() > 0) {
             records.delete(key());

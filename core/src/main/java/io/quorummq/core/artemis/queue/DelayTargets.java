@@ -12,7 +12,7 @@ import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 
-/** The queues behind the gate, as the delay scheduler sees them. */
+/** Exposes the {@code GateQueue} instances of an engine to the delay scheduler as destinations for delayed messages. */
 public final class DelayTargets implements Destinations {
     private final EngineContext context;
 

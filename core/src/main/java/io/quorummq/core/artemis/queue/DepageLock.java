@@ -8,8 +8,9 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.apache.activemq.artemis.core.server.impl.QueueImpl;
 
 /**
- * The lock under which Artemis reads a queue's pages. It must be taken before the queue's monitor, but
- * {@link QueueImpl#deleteReference} takes it afterwards and so deadlocks with the thread that reads the pages.
+ * Provides access to the lock under which Artemis reads a queue's pages. The lock must be taken before the queue's
+ * monitor, but {@link QueueImpl#deleteReference} takes it afterwards and therefore deadlocks with the thread that reads
+ * the pages.
  */
 final class DepageLock {
     private static final VarHandle LOCK = PrivateField.of(QueueImpl.class, "depageLock", ReentrantLock.class);
@@ -24,7 +25,7 @@ final class DepageLock {
             return operation.call();
         } finally {
             lock.unlock();
-            queue.forceDelivery(); // a read that found the lock taken is not retried
+            queue.forceDelivery(); // Artemis does not retry a page read that found the lock taken.
         }
     }
 }

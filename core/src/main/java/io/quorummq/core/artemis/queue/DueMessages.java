@@ -15,8 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives back to a queue what may be seen from now on. A message that its sender delayed takes its place behind all that waits,
- * in memory, on pages and for the next engine that loads the queue; one whose lease or redelivery delay has ended has its old one.
+ * Returns hidden messages to their queue when they become visible. A message that its producer delayed is appended
+ * behind all waiting messages, both in memory and on pages, and keeps that position when the next engine loads the
+ * queue. A message whose lease or redelivery delay has ended regains its original position.
  */
 public final class DueMessages {
     private static final Logger LOG = LoggerFactory.getLogger(DueMessages.class);
@@ -35,10 +36,13 @@ public final class DueMessages {
         this.journal = journal;
     }
 
-    /** Unless a message's age or count sends it elsewhere; some at a time, so that the queue moves on in between. */
+    /**
+     * Returns due messages to the queue, unless they must be removed because of their age or delivery count. Handles a
+     * limited batch per call so that the queue can make progress in between.
+     */
     void release() {
         if (!context.isServing()) {
-            return; // counts and rules are still being loaded
+            return; // Delivery counts and queue rules are still being loaded.
         }
         var returned = new ArrayList<MessageReference>();
         var arrived = new ArrayList<MessageReference>();
@@ -61,7 +65,10 @@ public final class DueMessages {
         queue.gate().ring();
     }
 
-    /** Releases some messages, on the queue's own thread; answers whether any was due by this time. */
+    /**
+     * Releases one batch of due messages and returns whether any message was due by the given time. Must be called on
+     * the queue's own thread.
+     */
     public boolean releaseUntil(long time) {
         var isDue = context.isServing() && queue.table().nextDue().orElse(Long.MAX_VALUE) <= time;
         if (isDue) {
@@ -82,13 +89,17 @@ public final class DueMessages {
 
     private void giveBack(List<MessageReference> returned) {
         if (!returned.isEmpty()) {
-            // in the queue's order, each finds its place next to the one before; else by a walk from the head
+            // In queue order, each message is inserted next to the previous one. Otherwise every insertion would scan
+            // from the head.
             returned.sort(Comparator.comparingLong(MessageReference::getSequence));
             queue.addSorted(returned, true);
         }
     }
 
-    /** Also behind what was accepted before, and is about to be put into the queue. */
+    /**
+     * Appends the messages to the queue, also behind messages that were accepted earlier but have not been added to it
+     * yet.
+     */
     private void append(List<MessageReference> arrived) {
         if (arrived.isEmpty()) {
             return;
@@ -103,14 +114,17 @@ public final class DueMessages {
                     e);
         }
         queue.flushOnIntermediate(() -> arrived.forEach(ref -> {
-            if (!queue.purge().endIfCleared(ref, false)) { // its old place tells
+            if (!queue.purge().endIfCleared(ref, false)) { // This check needs the old sequence number.
                 queue.reloadSequence(ref);
                 queue.addSorted(ref, true);
             }
         }));
     }
 
-    /** Whether the message went to a bucket, from which it comes behind the backlog that the queue has on pages. */
+    /**
+     * Moves the message to a bucket if the queue is paging, so that it reenters the queue behind the paged backlog.
+     * Returns whether the message was moved.
+     */
     private boolean wentBehindPages(MessageReference ref, long due) {
         var pages = queue.getPagingStore();
         if (pages == null
@@ -137,14 +151,17 @@ public final class DueMessages {
 
     // --- loading -----------------------------------------------------------------------------------------------------
 
-    /** These of the messages that are loaded next had no place when the engine before this one ended. */
+    /**
+     * Sets the IDs of the messages, among those about to be loaded, that had no queue position yet when the previous
+     * engine stopped.
+     */
     public void load(Set<Long> messageIds) {
         unplaced = messageIds;
     }
 
     /**
-     * As of which time a message of the journal waits or not: one that fell due while no engine ran is still to take its place,
-     * behind all that is loaded.
+     * Returns the time to use when deciding whether a message loaded from the journal is still hidden. A message that
+     * became due while no engine was running is treated as hidden, so that it is appended behind all loaded messages.
      */
     long loadedAsOf(MessageReference ref) {
         var now = context.now();

@@ -15,7 +15,7 @@ import java.util.random.RandomGenerator;
 import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 
-/** What the queues of one engine share: clock, limits and parts. */
+/** Holds the clock, the limits and the engine parts that all queues of one engine share. */
 public final class EngineContext {
     private final InstantSource clock;
     private final RandomGenerator random;
@@ -39,12 +39,12 @@ public final class EngineContext {
         this.level = level;
     }
 
-    /** The feature level of the cluster, which decides what may be stored. */
+    /** Returns the feature level of the cluster, which determines what may be stored. */
     public FeatureLevel level() {
         return level;
     }
 
-    /** The memory that this engine may use. */
+    /** Returns the memory budget of this engine. */
     public MemoryBudget budget() {
         return budget;
     }
@@ -57,17 +57,17 @@ public final class EngineContext {
         return clock;
     }
 
-    /** What the engine consists of, in the order in which each takes its turn. */
+    /** Returns the parts of the engine in the order in which they are invoked. */
     public List<EnginePart> parts() {
         return parts;
     }
 
-    /** To be set before the engine starts. */
+    /** Sets the parts of the engine. Must be called before the engine starts. */
     public void parts(List<EnginePart> made) {
         parts = made;
     }
 
-    /** The part of this kind. */
+    /** Returns the engine part of the given type. */
     public <P extends EnginePart> P part(Class<P> kind) {
         for (var part : parts) {
             if (kind.isInstance(part)) {
@@ -89,18 +89,18 @@ public final class EngineContext {
         return leaseLimits.within(of.tenant()::leasesLeft);
     }
 
-    /** Runs the task on the thread of this queue. */
+    /** Creates an alarm that runs the task on the given queue's thread. */
     Alarm alarm(ActiveMQServer server, GateQueue queue, Runnable task) {
         return new Alarm(
                 server.getScheduledPool(), clock, () -> queue.getExecutor().execute(task));
     }
 
-    /** For a new queue at this address. */
+    /** Creates the rules for a new queue on the given address. */
     QueueRules rulesAt(SimpleString address) {
         return new QueueRules(part(TenantEngine.class).at(address));
     }
 
-    /** Whether clients are let in, so that messages may leave their queues. */
+    /** Returns whether the engine accepts clients. Messages may leave their queues only after that point. */
     boolean isServing() {
         return serving;
     }
@@ -109,7 +109,7 @@ public final class EngineContext {
         return queues;
     }
 
-    /** Lets the messages go whose time came while the engine was started. */
+    /** Marks the engine as serving and releases the messages that became due while it was starting. */
     public void serve() {
         serving = true;
         queues.all().forEach(queue -> queue.gate().ring());

@@ -9,7 +9,7 @@ import org.apache.activemq.artemis.core.server.QueueFactory;
 import org.apache.activemq.artemis.core.server.impl.LastValueQueue;
 import org.jspecify.annotations.Nullable;
 
-/** Artemis' last-value queue, with the lock order that {@link DepageLock} describes. */
+/** Extends Artemis' last-value queue to enforce the lock order that {@link DepageLock} describes. */
 final class EngineLastValueQueue extends LastValueQueue {
     EngineLastValueQueue(
             QueueConfiguration configuration,
@@ -37,7 +37,7 @@ final class EngineLastValueQueue extends LastValueQueue {
         return DepageLock.takenFirst(this, () -> super.deleteReference(id));
     }
 
-    /** See {@link GateQueue#deleteQueue()}. */
+    /** Does nothing; see {@link GateQueue#deleteQueue()}. */
     @Override
     public void deleteQueue() {}
 }

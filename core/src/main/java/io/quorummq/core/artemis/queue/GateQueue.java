@@ -38,10 +38,10 @@ import org.apache.activemq.artemis.core.transaction.impl.TransactionImpl;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A queue with one gate: whether a message may be seen now is asked here and nowhere else, for consumers of every
- * protocol. Leases, delays and redelivery delays all keep a message back until its time on the cluster's clock; Artemis'
- * own schedule, which goes by the wall clock and persists nothing of a paged message, is never used.
- * Messages under a lease are not in delivery as Artemis understands it, so that they do not stop the reading of pages.
+ * An Artemis queue that decides in one place, its gate, whether a message is visible to consumers of any protocol.
+ * Leases, delays and redelivery delays all hide a message until a given time on the cluster clock. Artemis' own
+ * scheduled delivery is never used, because it follows the wall clock and persists nothing for a paged message. Leased
+ * messages do not count as in delivery for Artemis, so they do not stop it from reading pages.
  */
 public final class GateQueue extends QueueImpl implements Traced, DeadLetterSource {
     private final ActiveMQServer server;
@@ -147,7 +147,10 @@ public final class GateQueue extends QueueImpl implements Traced, DeadLetterSour
         return receiver;
     }
 
-    /** How many messages may be seen now, those on pages included; approximate while messages move. */
+    /**
+     * Returns the number of visible messages, including paged ones. The result is approximate while messages change
+     * state.
+     */
     public long activeCount() {
         return Math.max(0, getMessageCount() - table.leased() - hidden.delayed() - getDeliveringCount());
     }
@@ -169,7 +172,10 @@ public final class GateQueue extends QueueImpl implements Traced, DeadLetterSour
         }
     }
 
-    /** Every new message, and every message that is read from a page. */
+    /**
+     * Hides the message if it must not be visible yet. Called for every new message and for every message that is read
+     * from a page.
+     */
     @Override
     protected boolean scheduleIfPossible(MessageReference ref) {
         if (gate.isDeleted(ref) || gate.hideUntilCommitted(ref)) {
@@ -186,7 +192,7 @@ public final class GateQueue extends QueueImpl implements Traced, DeadLetterSour
         return true;
     }
 
-    /** Every message of the journal, when the engine starts. */
+    /** Restores a message from the journal. Called for each such message when the engine starts. */
     @Override
     public synchronized void reload(MessageReference ref) {
         leases.reloaded(ref);
@@ -208,7 +214,10 @@ public final class GateQueue extends QueueImpl implements Traced, DeadLetterSour
         }
     }
 
-    /** Also the end of a roll-back, which is answered next. */
+    /**
+     * Returns the messages to the queue. This is also the last step of a rollback before its response is sent, so it
+     * waits for the rollback's writes.
+     */
     @Override
     public void addSorted(List<MessageReference> refs, boolean scheduling) {
         super.addSorted(refs, scheduling);
@@ -235,7 +244,10 @@ public final class GateQueue extends QueueImpl implements Traced, DeadLetterSour
         }
     }
 
-    /** Every acknowledgement, expiry, move and kill passes here: the lease goes with the message. */
+    /**
+     * Acknowledges the message and ends its lease. Every acknowledgement, expiry, move and kill passes through this
+     * method.
+     */
     @Override
     public void acknowledge(
             @Nullable Transaction tx,
@@ -252,7 +264,8 @@ public final class GateQueue extends QueueImpl implements Traced, DeadLetterSour
             return;
         }
         var leaving = trace.leaving(ref, reason, consumer);
-        // in this order: after a crash between the two the record is an orphan, which loading drops
+        // The order matters: a crash between the two steps leaves only an orphaned lease record, which is dropped on
+        // load.
         super.acknowledge(tx, ref, reason, consumer, delivering);
         if (lease.isPresent()) {
             leases.end(tx, lease.get());
@@ -260,14 +273,20 @@ public final class GateQueue extends QueueImpl implements Traced, DeadLetterSour
         leaving.ifPresent(event -> trace.left(tx, event));
     }
 
-    /** An acknowledgement of a prepared transaction, read from the journal; the lease record is in it already. */
+    /**
+     * Restores an acknowledgement of a prepared transaction from the journal. The transaction already covers the lease
+     * record.
+     */
     @Override
     public void reacknowledge(Transaction tx, MessageReference ref) throws Exception {
         super.reacknowledge(tx, ref);
         leases.reacknowledged(tx, ref);
     }
 
-    /** Takes messages off the queue, whose rest stays as it is; where it {@code stops}, only up to the first that is not wanted. */
+    /**
+     * Removes up to {@code most} matching messages from the queue and leaves the others unchanged. If {@code stops} is
+     * true, stops at the first message that does not match.
+     */
     public synchronized List<MessageReference> take(Predicate<MessageReference> wanted, int most, boolean stops) {
         var taken = new ArrayList<MessageReference>();
         try (var iterator = iterator()) {
@@ -286,9 +305,11 @@ public final class GateQueue extends QueueImpl implements Traced, DeadLetterSour
     }
 
     /**
-     * Artemis destroys a message that was delivered too often where no dead-letter queue takes it; here it stays.
+     * Decides whether a released message is redelivered. Artemis discards a message that was delivered too often if no
+     * dead-letter queue accepts it; this queue keeps it.
      *
-     * @return first: whether the message returns to the queue; second: whether it was moved
+     * @return a pair whose first element is whether the message returns to the queue, and whose second is whether
+     *     it was moved
      */
     @Override
     public Pair<Boolean, Boolean> checkRedelivery(MessageReference ref, long timeBase, boolean ignoreDelay)
@@ -303,7 +324,10 @@ public final class GateQueue extends QueueImpl implements Traced, DeadLetterSour
         return new Pair<>(returns, !returns);
     }
 
-    /** A message that cannot be delivered has its consumer cut off, and what was fetched before it has nothing to do with that. */
+    /**
+     * Attributes a delivery failure to the message that caused it. The consumer is disconnected, and the messages that
+     * it prefetched earlier are not at fault.
+     */
     @Override
     public void errorProcessing(Consumer consumer, Throwable reason, MessageReference ref) {
         if (consumer instanceof ServerConsumer client) {
@@ -322,7 +346,10 @@ public final class GateQueue extends QueueImpl implements Traced, DeadLetterSour
         return redelivery.givingUp(() -> super.sendMessagesToDeadLetterAddress(filter));
     }
 
-    /** What a consumer rejects, be it in a transaction as by OpenWire, or an administrator gives up. */
+    /**
+     * Dead-letters a message that a consumer rejects (possibly in a transaction, as with OpenWire) or that an
+     * administrator sends to the dead-letter address.
+     */
     @Override
     public boolean sendToDeadLetterAddress(@Nullable Transaction tx, MessageReference ref) throws Exception {
         if (tx == null || !redelivery.isGivingUp()) {
@@ -338,13 +365,16 @@ public final class GateQueue extends QueueImpl implements Traced, DeadLetterSour
         removals.noteDeadLetter(ref, detail);
     }
 
-    /** To the queue that Artemis makes for the dead letters of this one alone. */
+    /** Sends the message to the dead-letter queue that Artemis auto-creates for this queue. */
     boolean sendToOwnDeadLetterQueue(MessageReference ref) throws Exception {
         givesUp(ref, Redelivery.reason(ref));
         return super.sendToDeadLetterAddress(null, ref);
     }
 
-    /** Also what a core client found too old when it came to it. */
+    /**
+     * Expires the message unless it was cleared. Also called when a Core client finds that a prefetched message has
+     * expired.
+     */
     @Override
     public void expire(MessageReference ref, @Nullable ServerConsumer consumer, boolean delivering) throws Exception {
         if (!purge.endIfCleared(ref, delivering)) {
@@ -369,7 +399,9 @@ public final class GateQueue extends QueueImpl implements Traced, DeadLetterSour
         return found.isPresent() ? found.get() : super.removeReferenceWithID(id);
     }
 
-    /** Also one that is kept back or waits in a bucket; the queue is not locked while buckets are read. */
+    /**
+     * Deletes the message, even if it is hidden or waiting in a bucket. The queue is not locked while buckets are read.
+     */
     @Override
     @SuppressWarnings("UnsynchronizedOverridesSynchronized")
     public boolean deleteReference(long id) throws Exception {
@@ -378,7 +410,7 @@ public final class GateQueue extends QueueImpl implements Traced, DeadLetterSour
                 || hidden.deleteInBucket(id);
     }
 
-    /** The queue is not locked meanwhile. */
+    /** Returns the first delayed messages without locking the queue. */
     @Override
     @SuppressWarnings("UnsynchronizedOverridesSynchronized")
     public List<MessageReference> getScheduledMessages() {
@@ -387,12 +419,14 @@ public final class GateQueue extends QueueImpl implements Traced, DeadLetterSour
 
     @Override
     public long getMessageCount() {
-        // without pages those that were cleared are not in the first
+        // For a queue without pages, the superclass count already excludes cleared messages.
         var gone = pageSubscription == null ? 0 : cleared.count(super.getDeliveringCount());
         return super.getMessageCount() + hidden.count() - gone;
     }
 
-    /** Without those that somebody has though the queue was cleared. */
+    /**
+     * Returns the number of messages in delivery, excluding those that are still held although the queue was cleared.
+     */
     @Override
     public int getDeliveringCount() {
         var delivering = super.getDeliveringCount();
@@ -404,7 +438,10 @@ public final class GateQueue extends QueueImpl implements Traced, DeadLetterSour
         return Math.toIntExact(Math.min(Integer.MAX_VALUE, hidden.delayed()));
     }
 
-    /** Whether the queue is being deleted and takes no more messages: else its deletion would run after its senders. */
+    /**
+     * Returns whether the queue is being deleted. Such a queue accepts no more messages, because its deletion might
+     * otherwise never catch up with its producers.
+     */
     public boolean isClosed() {
         return closed;
     }

@@ -21,8 +21,8 @@ import org.apache.activemq.artemis.core.server.impl.QueueFactoryImpl;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes {@link GateQueue}s, and the buckets of delayed messages; last-value queues stay Artemis' own, because CMQ has nothing
- * like them.
+ * Creates {@link GateQueue}s and the bucket queues for delayed messages. Last-value queues keep Artemis'
+ * implementation, because CMQ has no equivalent.
  */
 public final class GateQueueFactory extends QueueFactoryImpl {
     private final EngineContext context;
@@ -47,7 +47,8 @@ public final class GateQueueFactory extends QueueFactoryImpl {
             return lastValueQueue(config, filter, getPageSubscription(config, pagingManager, filter));
         }
         if (InternalQueues.PUSH.include(config.getName())) {
-            // what has been paged for it stays its own, also when the filter is changed
+            // The page subscription has no filter, so that messages already paged for this queue stay in it when its
+            // filter changes.
             return gateQueue(config, ownFilter(config.getName()), getPageSubscription(config, pagingManager, null));
         }
         var pages = getPageSubscription(config, pagingManager, filter);
@@ -73,7 +74,7 @@ public final class GateQueueFactory extends QueueFactoryImpl {
         return PageCounterOrder.forAcknowledgements(pages, storageManager);
     }
 
-    /** As Artemis creates it, but with limited read-ahead. */
+    /** Creates a last-value queue as Artemis does, but with limited read-ahead. */
     private Queue lastValueQueue(QueueConfiguration config, Filter filter, @Nullable PageSubscription pages) {
         var keyed = hasLastValueKey(config) ? config : config.setLastValueKey(Message.HDR_LAST_VALUE_NAME);
         var queue = new EngineLastValueQueue(keyed, filter, limited(pages), server, this);
@@ -88,7 +89,10 @@ public final class GateQueueFactory extends QueueFactoryImpl {
         return queue;
     }
 
-    /** That of a leftover is what Artemis made of its stored text. */
+    /**
+     * Returns the filter that an engine part defines for the queue. Returns null for a leftover queue that no part
+     * knows.
+     */
     private @Nullable Filter ownFilter(SimpleString queue) {
         return context.parts().stream()
                 .flatMap(part -> part.filterOf(queue).stream())

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** The queues of one engine whose messages pass a gate; by their numbers, which no other queue ever has. */
+/** Indexes the {@code GateQueue} instances of one engine by queue ID. Queue IDs are never reused. */
 public final class GateQueues {
     private final Map<Long, GateQueue> queues = new ConcurrentHashMap<>();
 

@@ -14,7 +14,10 @@ import org.apache.activemq.artemis.core.server.MessageReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Leases what was taken off a queue for a CMQ caller, and answers him when the leases are durable. */
+/**
+ * Leases the messages that were taken from a queue for a CMQ receive request, and completes the request once the leases
+ * are durable.
+ */
 final class LeasedDeliveries {
     private static final Logger LOG = LoggerFactory.getLogger(LeasedDeliveries.class);
 
@@ -27,9 +30,10 @@ final class LeasedDeliveries {
     }
 
     /**
-     * Answers the receive with as many of these messages as may be leased; the others go back.
+     * Completes the receive request with as many of the messages as the lease limits allow, and returns the others to
+     * the queue.
      *
-     * @return false if none of them makes sense: then there is no answer yet
+     * @return false if none of the messages is readable, in which case the request is still pending
      */
     <D> boolean answer(PendingReceive<D> receive, List<MessageReference> refs) {
         var unleased = new ArrayDeque<>(refs);
@@ -64,7 +68,9 @@ final class LeasedDeliveries {
         return true;
     }
 
-    /** One at a time, so that a message that fails again does not keep the others out of the queue. */
+    /**
+     * Returns the messages to the queue one at a time, so that a message that fails again does not keep the others out.
+     */
     private void release(Deque<MessageReference> unleased) {
         while (!unleased.isEmpty()) {
             try {
@@ -86,7 +92,10 @@ final class LeasedDeliveries {
         }
     }
 
-    /** Empty where the message makes no sense: then it stays leased, lets the others pass and counts as received. */
+    /**
+     * Reads a leased message, or returns an empty result if it is unreadable. An unreadable message stays leased, so it
+     * does not block other messages, and it counts as received.
+     */
     private <D> Optional<D> read(Reading<D> reading, MessageReference ref, Lease lease) {
         try {
             return Optional.of(reading.read(ref, lease));

@@ -8,19 +8,26 @@ import org.apache.activemq.artemis.core.persistence.impl.journal.OperationContex
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps each producer's unpaged messages in order on their way into a non-durable queue.
+ * Preserves the order of each producer's unpaged messages as they are added to a non-durable queue.
  *
- * <p>Artemis adds such a message after the producer's earlier writes if a durable queue also keeps it in memory, and otherwise at
- * once. A message of the second kind would overtake those of the first, for example when the durable queue's address starts paging.
+ * <p>Artemis adds such a message after the producer's earlier writes complete if a durable queue also keeps it in
+ * memory, and otherwise adds it immediately. A message of the second kind would overtake those of the first, for
+ * example when the durable queue's address starts paging.
  */
 final class NonDurableArrivals {
-    /** The context in which this thread last routed a message. Callbacks that run later have another one, or none. */
+    /**
+     * The operation context in which this thread last routed a message. Callbacks that run later have a different
+     * context or none.
+     */
     private static final ThreadLocal<@Nullable OperationContext> ROUTING = new ThreadLocal<>();
 
-    /** Messages that were routed and have not arrived. Rolled-back ones stay counted, which costs only the shortcut. */
+    /**
+     * The number of messages that were routed but not yet added. Rolled-back messages stay counted, which only disables
+     * the fast path.
+     */
     private final AtomicLong underWay = new AtomicLong();
 
-    /** To be called on the producer's thread when a message is routed to the queue. */
+    /** Records that a message was routed to the queue. Must be called on the producer's thread. */
     void routed() {
         ROUTING.set(OperationContextImpl.getContext());
         underWay.incrementAndGet();
@@ -37,7 +44,10 @@ final class NonDurableArrivals {
         }
     }
 
-    /** The queue stores nothing, so a failed write of the producer does not concern it. */
+    /**
+     * Adds a message once the producer's earlier writes complete. It does so even if they fail, because the queue
+     * stores nothing.
+     */
     private final class Arrival implements IOCallback {
         private final Runnable addition;
 

@@ -10,8 +10,9 @@ import org.apache.activemq.artemis.selector.filter.Filterable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has a deletion wait for the disks now and then. Artemis reads pages as fast as it can, and each message stays in the heap until its
- * deletion is stored; its filter is the one thing that it asks for each.
+ * A filter that throttles a bulk deletion by periodically waiting for storage. Artemis reads pages as fast as it can,
+ * and each message stays on the heap until its deletion is stored. The filter is the only callback that Artemis invokes
+ * for every message.
  */
 final class PacedDeletion implements Filter {
     private static final long UNSTORED_BYTES_MAX = 16 << 20;
@@ -34,7 +35,8 @@ final class PacedDeletion implements Filter {
         if (wanted != null && !wanted.match(message)) {
             return false;
         }
-        // under the lock is what the heap has anyway, and what is waited for needs that lock
+        // Messages matched under the queue's lock are on the heap anyway, and the operations to wait for need that
+        // lock.
         if (!Thread.holdsLock(queue)) {
             unstoredBytes += message.getMemoryEstimate();
             if (unstoredBytes > UNSTORED_BYTES_MAX && !isWaitedInVain) {
@@ -45,7 +47,10 @@ final class PacedDeletion implements Filter {
         return true;
     }
 
-    /** A failure is left to the deletion's next commit: thrown here, it would leave a transaction open. */
+    /**
+     * Waits for pending storage operations and returns whether they completed. A failure is left for the deletion's
+     * next commit to report, because throwing here would leave a transaction open.
+     */
     private boolean awaitStored() {
         try {
             return storage.waitOnOperations(WAIT_MILLIS_MAX);

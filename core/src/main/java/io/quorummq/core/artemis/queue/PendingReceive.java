@@ -14,9 +14,10 @@ import org.apache.activemq.artemis.core.server.MessageReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One receive that has no answer yet, and what was taken off the queue for it. The queue's monitor guards its state.
+ * A receive request that has not been completed yet, together with the messages taken from the queue for it. Its state
+ * is guarded by the queue's monitor.
  *
- * @param <D> what its caller gets of a message
+ * @param <D> the type in which the caller receives each message
  */
 final class PendingReceive<D> {
     private final int max;
@@ -29,7 +30,11 @@ final class PendingReceive<D> {
     private boolean overdue;
     private volatile @Nullable ScheduledFuture<?> timeout;
 
-    /** @param visibility how long the messages are leased */
+    /**
+     * Creates a pending request.
+     *
+     * @param visibility how long the messages are leased
+     */
     PendingReceive(int max, Duration visibility, Reading<D> reading, String client) {
         this.client = client;
         this.max = max;
@@ -37,7 +42,7 @@ final class PendingReceive<D> {
         this.reading = reading;
     }
 
-    /** As a trace names who receives. */
+    /** Returns the name of the receiving client as it appears in message traces. */
     String client() {
         return client;
     }
@@ -62,18 +67,22 @@ final class PendingReceive<D> {
         return taken;
     }
 
-    /** @param bytes what reading its body brings into memory */
+    /**
+     * Adds a message to this request.
+     *
+     * @param bytes the memory needed to read the message body
+     */
     void take(MessageReference ref, long bytes) {
         takenBytes = taken.isEmpty() ? bytes : takenBytes + bytes;
         taken.add(ref);
     }
 
-    /** Whether the answer takes no more messages. */
+    /** Returns whether the response has no room for more messages. */
     boolean isFull(BodySize sizes) {
         return taken.size() == max || sizes.fillAnswer(takenBytes);
     }
 
-    /** The caller has waited long enough: if there is nothing to answer him with, he waits no longer. */
+    /** Marks the wait time as elapsed, so that the request does not wait again if no message can be returned. */
     void overdue() {
         overdue = true;
     }
@@ -82,7 +91,7 @@ final class PendingReceive<D> {
         return overdue;
     }
 
-    /** Nothing was leased: the answer is "no message", unless the engine cut the time short. */
+    /** Completes the request with no messages, or fails it if an engine shutdown cut the wait short. */
     void endEmpty(boolean cutShort) {
         if (cutShort) {
             answer.completeExceptionally(new BrokerClosedException());
@@ -91,7 +100,7 @@ final class PendingReceive<D> {
         }
     }
 
-    /** Has this done when the caller has waited long enough. */
+    /** Schedules the action to run when the wait time has elapsed. */
     void after(Duration wait, ScheduledExecutorService timer, Runnable end) {
         timeout = timer.schedule(end, wait.toMillis(), TimeUnit.MILLISECONDS);
     }

@@ -20,11 +20,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Deletes messages of a queue wherever they are. Artemis' own method sees those that wait in memory or on pages. */
+/**
+ * Deletes a queue's messages in every state and location. Artemis' own deletion covers only the messages that wait in
+ * memory or on pages.
+ */
 final class Purge {
     private static final Logger LOG = LoggerFactory.getLogger(Purge.class);
 
-    /** Artemis looks at no more than about so many that have just arrived. */
+    /** The approximate number of newly arrived messages that Artemis examines in one deletion pass. */
     private static final int ARRIVED_MAX = 1000;
 
     private static final int ROUNDS_MAX = 1000;
@@ -57,18 +60,18 @@ final class Purge {
     }
 
     /**
-     * Deletes those that match and that nobody has received; without a filter all that the queue holds.
+     * Deletes the matching messages that are not in delivery or, without a filter, all messages of the queue.
      *
-     * @param waiting deletes what Artemis sees, and answers how many
-     * @return how many were deleted
+     * @param waiting deletes the messages that Artemis can see and returns their number
+     * @return the number of deleted messages
      */
     int delete(@Nullable Filter filter, AckReason reason, Deletion waiting) throws Exception {
         if (filter == null) {
-            cleared.add(); // what is given back meanwhile is not to go and wait in a bucket
+            cleared.add(); // Prevents messages that are released in the meantime from being moved to a bucket.
         }
-        // then: what is due meanwhile comes out of its bucket into the queue
+        // Buckets come first, because messages that become due in the meantime move from their bucket into the queue.
         var count = filter == null ? clearBuckets() : deleteInBuckets(filter);
-        // twice: while pages are read, more may be hidden
+        // Hidden messages are deleted twice, because more may become hidden while pages are read.
         count += deleteHidden(filter, reason);
         count += deleteWaiting(() -> waiting.of(new PacedDeletion(queue, storage, filter)));
         if (filter == null) {
@@ -100,7 +103,7 @@ final class Purge {
 
     private int clearBuckets() throws Exception {
         var count = delays.count(queue.getID());
-        if (!queue.isClosed()) { // else they are for no queue
+        if (!queue.isClosed()) { // If the queue is being deleted, its delayed messages have no destination anyway.
             clearing.clear();
             if (count > 0) {
                 delays.awaitMoves();
@@ -110,7 +113,7 @@ final class Purge {
         return Math.toIntExact(Math.min(count, Integer.MAX_VALUE));
     }
 
-    /** What came back meanwhile; from now on nothing does. */
+    /** Takes the messages that returned to the queue in the meantime. No cleared message can return after this call. */
     private List<MessageReference> takeRest() {
         synchronized (queue) {
             cleared.add();
@@ -133,7 +136,7 @@ final class Purge {
         return taken.size();
     }
 
-    /** Deletes the message of this id if it waits behind the gate. */
+    /** Deletes the message with the given ID if it is currently hidden, and returns whether it was. */
     boolean deleteKeptBack(long id) throws Exception {
         var keptBack = queue.table().takeMessage(id);
         if (keptBack.isPresent()) {
@@ -142,14 +145,17 @@ final class Purge {
         return keptBack.isPresent();
     }
 
-    /** Ends a message that was just leased, if its queue was cleared while it was taken. */
+    /** Deletes a message that was just leased, if the queue was cleared while the message was being taken from it. */
     void endLeasedIfCleared(MessageReference ref) {
         if (cleared.contains(ref)) {
             queue.table().takeMessage(ref.getMessageID()).ifPresent(leased -> endIfCleared(leased, false));
         }
     }
 
-    /** Ends a message that comes back from somewhere, if it was in the queue when that was cleared. */
+    /**
+     * Deletes a message that is returning to the queue if it was in the queue when the queue was cleared. Returns
+     * whether that was the case.
+     */
     boolean endIfCleared(MessageReference ref, boolean delivering) {
         if (!cleared.contains(ref) && !cleared.containedBeforeStart(ref)) {
             return false;
@@ -175,7 +181,10 @@ final class Purge {
         return ref.isPaged() && (queue.isClosed() || cleared.containedBeforeStart(ref));
     }
 
-    /** In the order in which messages go from one to the next: else one could slip through. */
+    /**
+     * Deletes the cleared messages that consumers and open transactions hold. Consumers are checked first, because
+     * messages move from consumers to transactions and could otherwise be missed.
+     */
     private int deleteReceived() throws Exception {
         cleared.beginSearch();
         try {
@@ -189,7 +198,7 @@ final class Purge {
     }
 
     private List<MessageReference> acknowledgedIn(Transaction tx) {
-        synchronized (tx) { // as Artemis does
+        synchronized (tx) { // Artemis also synchronizes on the transaction.
             return tx.getProperty(TransactionPropertyIndexes.REFS_OPERATION) instanceof RefsOperation acknowledged
                     ? acknowledged.getRelatedMessageReferences().stream()
                             .filter(ref -> ref.getQueue().getID().equals(queue.getID()))

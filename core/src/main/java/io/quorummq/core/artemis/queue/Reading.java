@@ -8,12 +8,12 @@ import io.quorummq.core.visibility.Lease;
 import org.apache.activemq.artemis.core.server.MessageReference;
 
 /**
- * What a receive makes of the messages that it gets.
+ * Selects the messages that a receive request may take and converts them for the caller.
  *
- * @param <D> what it hands out of each
+ * @param <D> the type to which each message is converted
  */
 public interface Reading<D> {
-    /** As CMQ callers receive, who never get what does not fit into an answer. */
+    /** The reader for CMQ callers, which skips messages that are too large for a CMQ response. */
     Reading<Delivery> OF_CMQ = new Reading<>() {
         @Override
         public boolean canRead(MessageReference ref, BodySize sizes) {
@@ -26,18 +26,21 @@ public interface Reading<D> {
         }
     };
 
-    /** Whether the message may be taken; another one stays, and lets those behind it pass. */
+    /**
+     * Returns whether the message may be taken. If not, it stays in the queue without blocking the messages behind it.
+     */
     boolean canRead(MessageReference ref, BodySize sizes);
 
     /**
-     * Whether the receive takes one more message now; else it waits until the queue is asked to deliver again.
+     * Returns whether the request accepts another message now. If not, the request waits until delivery is next
+     * triggered on the queue.
      *
-     * @param taken how many it has
+     * @param taken the number of messages that the request has already taken
      */
     default boolean isReady(int taken) {
         return true;
     }
 
-    /** Called when the message is under this lease. */
+    /** Converts the message after the given lease has been granted for it. */
     D read(MessageReference ref, Lease lease);
 }

@@ -24,14 +24,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The one consumer that all waiting CMQ receives of a queue share. It is on the queue only while a request waits, because
- * a consumer that stays would take JMS message groups, exclusive queues and consumer limits for itself. A waiting request
- * holds no thread. The queue's monitor guards the state, since the queue calls {@link #handle} under it.
+ * The single Artemis consumer that all waiting CMQ receive requests of a queue share. It is attached to the queue only
+ * while a request is waiting, because a permanent consumer would claim JMS message groups and exclusive queues and
+ * count against consumer limits. A waiting request does not occupy a thread. The state is guarded by the queue's
+ * monitor, since the queue holds that monitor when it calls {@link #handle}.
  */
 public final class Receiver implements Consumer {
     private static final Logger LOG = LoggerFactory.getLogger(Receiver.class);
 
-    /** How long a receive that does not want to wait gets for messages that must be read from a page first. */
+    /** How long a request with a wait time of zero still waits for messages that must first be read from a page. */
     private static final Duration PAGE_READ_WAIT = Duration.ofMillis(800);
 
     private final GateQueue queue;
@@ -40,7 +41,7 @@ public final class Receiver implements Consumer {
     private final BodySize sizes;
     private final Set<PendingReceive<?>> waiting = new LinkedHashSet<>();
     private final List<PendingReceive<?>> served = new ArrayList<>();
-    /** Every request without an answer, wherever it is. */
+    /** All requests that have not been completed yet, in any state. */
     private final Set<PendingReceive<?>> open = ConcurrentHashMap.newKeySet();
 
     private boolean attached;
@@ -56,12 +57,12 @@ public final class Receiver implements Consumer {
         this.server = server;
     }
 
-    /** See {@link io.quorummq.core.queue.Broker#receive}. */
+    /** Receives messages for a CMQ caller; see {@link io.quorummq.core.queue.Broker#receive}. */
     public CompletableFuture<List<Delivery>> receive(int max, Duration wait, Duration visibility) {
         return receive(max, wait, visibility, Reading.OF_CMQ);
     }
 
-    /** The same for who wants to read the messages otherwise. */
+    /** Receives messages and converts them with the given reader. */
     public <D> CompletableFuture<List<D>> receive(int max, Duration wait, Duration visibility, Reading<D> reading) {
         var request =
                 new PendingReceive<>(max, visibility, reading, queue.trace().client());
@@ -97,7 +98,7 @@ public final class Receiver implements Consumer {
     private void endUnlessPagesHoldMore(PendingReceive<?> request) {
         synchronized (queue) {
             if (!waits(request)) {
-                return; // it is being answered, or looks once more if there was nothing to answer it with
+                return; // The request is being completed, and will poll again if there is no message to return.
             }
         }
         if (queue.activeCount() > 0) {
@@ -110,7 +111,8 @@ public final class Receiver implements Consumer {
     private void end(PendingReceive<?> request) {
         synchronized (queue) {
             if (!waits(request)) {
-                request.overdue(); // it is being answered; if with nothing, it waits no longer
+                // The request is being completed. If there is no message to return, it must not wait again.
+                request.overdue();
                 return;
             }
             waiting.remove(request);
@@ -151,19 +153,24 @@ public final class Receiver implements Consumer {
         }
     }
 
-    /** Fails what has no answer yet: the engine has stopped, and with it the threads that would give one. */
+    /**
+     * Fails all pending requests. Called after the engine has stopped, along with the threads that would complete them.
+     */
     public void abort() {
         open.forEach(request -> request.answer()
                 .completeExceptionally(new IllegalStateException(
                         "the engine stopped before the receive request on queue " + queue.getName() + " completed")));
     }
 
-    /** Ends every waiting request empty: the queue is being deleted. */
+    /** Completes every waiting request with no messages, because the queue is being deleted. */
     void close() {
         close(false);
     }
 
-    /** Ends every waiting request with {@link BrokerClosedException}, so that it can wait on wherever the queue is next. */
+    /**
+     * Fails every waiting request with {@link BrokerClosedException}, so that it can continue waiting on the node that
+     * serves the queue next.
+     */
     public void leave() {
         close(true);
     }
@@ -178,7 +185,7 @@ public final class Receiver implements Consumer {
         ended.forEach(this::end);
     }
 
-    // --- the queue's side --------------------------------------------------------------------------------------------
+    // --- Callbacks from the queue ---
 
     @Override
     public HandleStatus handle(MessageReference ref) {
@@ -203,7 +210,7 @@ public final class Receiver implements Consumer {
         }
         if (!closing) {
             closing = true;
-            // after the delivery loop that runs now, so that a batch takes what the loop gives
+            // Runs after the current delivery loop, so that a batch includes all messages that the loop delivers.
             queue.getExecutor().execute(this::answerServed);
         }
         return HandleStatus.HANDLED;
@@ -220,7 +227,7 @@ public final class Receiver implements Consumer {
         return null;
     }
 
-    /** Nothing: the message is leased and handed out with its batch. */
+    /** Does nothing, because the message is leased and returned together with its batch. */
     @Override
     public void proceedDeliver(MessageReference ref) {}
 

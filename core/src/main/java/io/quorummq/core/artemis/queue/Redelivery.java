@@ -17,7 +17,10 @@ import org.apache.activemq.artemis.core.settings.impl.AddressSettings;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What becomes of a message that a JMS or AMQP consumer gave back: CMQ's policy of the queue, else {@code broker.xml}. */
+/**
+ * Redelivers or dead-letters a message that a JMS or AMQP consumer has released. The queue's CMQ policy applies if
+ * there is one; otherwise the settings in {@code broker.xml} apply.
+ */
 final class Redelivery {
     private static final Logger LOG = LoggerFactory.getLogger(Redelivery.class);
     private static final String REJECTED = "rejected by a consumer";
@@ -49,9 +52,10 @@ final class Redelivery {
     }
 
     /**
-     * Sends the message to where its count says, or notes the count, in the journal also for paged messages.
+     * Dead-letters the message if its delivery count requires it. Otherwise stores the count in the journal, even for a
+     * paged message.
      *
-     * @return whether the message returns to its queue, at once or after a delay
+     * @return whether the message returns to its queue, immediately or after a delay
      */
     boolean returns(MessageReference ref, boolean ignoreDelay) throws Exception {
         queue.trace().returned(ref, "by its consumer");
@@ -59,7 +63,7 @@ final class Redelivery {
         if (endsFor(ref, settings)) {
             return false;
         }
-        // what was only fetched ahead waits for nobody
+        // A message that was only prefetched gets no redelivery delay.
         var delay = ignoreDelay || ref.getDeliveryCount() == 0 ? 0 : delay(settings, ref.getDeliveryCount());
         if (delay > 0 && isPostponed(ref, delay)) {
             return false;
@@ -78,10 +82,11 @@ final class Redelivery {
     }
 
     /**
-     * Moves a message that was delivered too often to where its queue sends it. An exception would leave it in no queue, because
-     * the caller is a roll-back, which nothing rolls back.
+     * Moves a message that was delivered too often to its dead-letter queue. Failures are logged rather than thrown:
+     * the caller is a rollback, which cannot itself be rolled back, so an exception would leave the message in no
+     * queue.
      *
-     * @return false when it returns to its queue
+     * @return false if the message returns to its queue
      */
     private boolean endsFor(MessageReference ref, AddressSettings settings) {
         try {
@@ -111,14 +116,14 @@ final class Redelivery {
     }
 
     /**
-     * Moves a message that a consumer rejects to the dead letters of its queue. Where there are none it stays, for other consumers;
-     * Artemis would destroy it.
+     * Moves a message that a consumer rejects to its dead-letter queue. If there is no dead-letter queue, the message
+     * stays available to other consumers, whereas Artemis would discard it.
      *
-     * @return whether it was moved
+     * @return whether the message was moved
      */
     boolean reject(MessageReference ref) throws Exception {
         if (ClassicDuplicates.takeRejection(ref)) {
-            ref.decrementDeliveryCount(); // the application has not seen this delivery
+            ref.decrementDeliveryCount(); // The application has not seen this delivery.
             if (queue.checkRedelivery(ref, context.now(), true).getA()) {
                 queue.addSorted(List.of(ref), false);
             }
@@ -150,18 +155,18 @@ final class Redelivery {
             return false;
         }
         if (settings.isAutoCreateDeadLetterResources()) {
-            queue.sendToOwnDeadLetterQueue(ref); // whatever it says, the message has left
+            queue.sendToOwnDeadLetterQueue(ref); // The message has left the queue regardless of the return value.
             return true;
         }
         return deadLetters.moveAsConfigured(queue, ref, settings.getDeadLetterAddress(), REJECTED);
     }
 
-    /** What {@code broker.xml} says of the queue's address. */
+    /** Returns the {@code broker.xml} settings for the queue's address. */
     private AddressSettings settings() {
         return server.getAddressSettingsRepository().getMatch(queue.getAddress().toString());
     }
 
-    /** Does what an administrator asks for, who sends messages to the dead letters that {@code broker.xml} names. */
+    /** Runs an administrator's request to send messages to the dead-letter address configured in {@code broker.xml}. */
     <T> T givingUp(Callable<T> sending) throws Exception {
         administrator.set(true);
         try {
@@ -171,12 +176,15 @@ final class Redelivery {
         }
     }
 
-    /** Whether this thread does what an administrator asked for. */
+    /** Returns whether the current thread is dead-lettering messages at an administrator's request. */
     boolean isGivingUp() {
         return administrator.get() != null;
     }
 
-    /** Refuses to send a message, which counts as in delivery, to dead letters that its queue does not have. */
+    /**
+     * Throws if the queue has no dead-letter queue. In that case the message is first removed from the count of
+     * messages in delivery.
+     */
     void requireDeadLetters(MessageReference ref) throws Exception {
         if (!deadLetters.canTake(settings())) {
             queue.decDelivering(ref);
@@ -186,14 +194,14 @@ final class Redelivery {
         }
     }
 
-    /** Why a message goes that was handed out too often. */
+    /** Returns the dead-letter reason for a message that was delivered too often. */
     static String reason(MessageReference ref) {
         return "received " + ref.getDeliveryCount() + " times";
     }
 
     /**
-     * Whether the message went to wait elsewhere, because it is to be delivered again much later than in a moment. Where it cannot
-     * go there it waits in memory: an exception would leave it in no queue.
+     * Moves the message to a bucket if its redelivery delay is long, and returns whether it was moved. If the move
+     * fails, the message waits in memory instead, because an exception would leave it in no queue.
      */
     private boolean isPostponed(MessageReference ref, long delayMillis) {
         try {
@@ -226,7 +234,7 @@ final class Redelivery {
         return true;
     }
 
-    /** How long the message waits before it is delivered again, in milliseconds. */
+    /** Returns the redelivery delay in milliseconds. */
     private long delay(AddressSettings settings, int deliveryCount) {
         var exponent = Math.max(0, deliveryCount - 1);
         var delay = (double) settings.getRedeliveryDelay() * Math.pow(settings.getRedeliveryMultiplier(), exponent);

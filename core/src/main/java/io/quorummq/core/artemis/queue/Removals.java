@@ -15,7 +15,7 @@ import org.apache.activemq.artemis.core.server.impl.AckReason;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Sends messages away that have no place in their queue any more by its rules, by their age or by how often they were received. */
+/** Dead-letters or deletes messages that exceed their queue's maximum age or maximum receive count. */
 public final class Removals {
     private static final Logger LOG = LoggerFactory.getLogger(Removals.class);
 
@@ -33,8 +33,8 @@ public final class Removals {
     }
 
     /**
-     * Takes messages of a queue that is being loaded off it, if they were handed out too often. They leave when their time comes, which
-     * is as soon as clients are served.
+     * Hides the messages that have exceeded the maximum receive count while their queue is being loaded. They are
+     * dead-lettered when they become due, which is as soon as the engine serves clients.
      */
     public void holdLoaded(Collection<MessageReference> loaded) {
         var gate = queue.gate();
@@ -53,12 +53,12 @@ public final class Removals {
         queue.trace().leavesAs(ref, Stage.DEAD_LETTERED, detail);
     }
 
-    /** How many dead letters the queue has had since it was loaded, for whatever reason. */
+    /** Returns how many messages have been dead-lettered from the queue, for any reason, since it was loaded. */
     public long deadLettered() {
         return deadLettered.get();
     }
 
-    /** Looks for messages that grew too old, on the queue's own thread. */
+    /** Starts a scan for messages that exceed the maximum age. The scan runs on the queue's own thread. */
     public void scanAges() {
         if (!isPaging() && queue.getMessageCount() == 0) {
             return;
@@ -66,13 +66,16 @@ public final class Removals {
         queue.getExecutor().execute(() -> scanAges(SCANNED_MAX));
     }
 
-    /** When memory is short, a queue reads only a few messages at a time, so the scan goes on with those that it reads next. */
+    /**
+     * Removes up to the given number of messages that are too old. When memory is low, a queue reads only a few paged
+     * messages at a time, so the scan continues with those that are read next.
+     */
     private void scanAges(int most) {
         var removed = removeFromHead(most);
         if (isPaging()) {
             queue.forceDelivery();
             if (removed > 0 && removed < most) {
-                // after the read, and after the delivery round that puts what was read into the queue
+                // Runs after the page read, and after the delivery round that adds the messages it read to the queue.
                 var executor = queue.getExecutor();
                 executor.execute(() -> executor.execute(() -> scanAges(most - removed)));
             }
@@ -85,16 +88,17 @@ public final class Removals {
     }
 
     /**
-     * The queue is in order of age but for priorities. Stops at the first that cannot be removed: what keeps it, a full
-     * disk or dead-letter queue, keeps the others. For the queue's own thread.
+     * Removes messages that are too old from the head of the queue, which is ordered by age except for priorities.
+     * Stops at the first message that cannot be removed, because the cause (a full disk or a full dead-letter queue)
+     * also affects the others. Must be called on the queue's own thread.
      *
-     * @return whether more may be too old
+     * @return whether more messages may be too old
      */
     public boolean removeFromHead() {
         return removeFromHead(SCANNED_MAX) == SCANNED_MAX;
     }
 
-    /** Returns how many were removed, or 0 if one could not be. */
+    /** Returns the number of messages removed, or 0 if one of them could not be removed. */
     private int removeFromHead(int most) {
         var rest = new ArrayDeque<>(
                 queue.take(ref -> rules.isTooOld(ref, queue.gate().now()), most, true));
@@ -109,9 +113,10 @@ public final class Removals {
     }
 
     /**
-     * Sends a message that is off the queue to where its age or its count says, if it was not cleared.
+     * Deletes or dead-letters a message that was taken from the queue, if it was cleared or if its age or receive count
+     * requires it.
      *
-     * @return false when neither says anything, or the message cannot go there: then it stays a message of this queue
+     * @return false if no rule applies or the message cannot be moved, in which case it still belongs to this queue
      */
     boolean left(MessageReference ref) {
         try {
@@ -131,9 +136,9 @@ public final class Removals {
     }
 
     /**
-     * Moves the message to the dead-letter queue where age decides over it, else deletes it.
+     * Moves the message to the dead-letter queue if the queue dead-letters by age, and otherwise deletes it.
      *
-     * @return false when it could not be moved and has to stay
+     * @return false if the message could not be moved and has to stay
      */
     private boolean removeTooOld(MessageReference ref) throws Exception {
         var target = rules.deadLetterByAge();

@@ -7,8 +7,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a queue with a {@code ring-size} keeps when a message comes back to it, or arrives after its delay: the newest ones. Artemis
- * would drop the message that comes, new or not, and count one too few from then on.
+ * Keeps the newest messages in a queue with a {@code ring-size} when a message returns to the queue or arrives after
+ * its delay. Artemis would drop the incoming message regardless of its age, and its message count would be one too low
+ * from then on.
  */
 final class Ring {
     private static final Logger LOG = LoggerFactory.getLogger(Ring.class);
@@ -19,7 +20,10 @@ final class Ring {
         this.queue = queue;
     }
 
-    /** Makes room for a message that is off the queue; false if all others are newer, and it is gone. To be called under the queue's lock. */
+    /**
+     * Makes room for a message that is about to be added to the queue. Returns false if all other messages are newer,
+     * in which case this message has been dropped. The caller must hold the queue's lock.
+     */
     boolean admits(MessageReference ref) {
         if (queue.getRingSize() < 0 || queue.getPendingMessageCount() < queue.getRingSize()) {
             return true;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** The engine's queues: the same ones for all protocols, behind a gate. */
+/** The engine's queues, which all protocols share and in which a gate controls the visibility of messages. */
 @NullMarked
 package io.quorummq.core.artemis.queue;
 

@@ -4,19 +4,20 @@ package io.quorummq.core.artemis.rewind;
 import java.util.BitSet;
 
 /**
- * What is remembered of a page that a queue has done with.
+ * Metadata about a fully consumed page that is retained for rewinding its queue.
  *
- * @param recordId of the journal
- * @param queueId whose messages these are
- * @param number of the page
- * @param messages how many of its messages can come again
- * @param bytes of those
- * @param first when the oldest of them was produced, in milliseconds of the cluster's clock
- * @param last the same for the youngest
- * @param firstId the smallest id of them; what is stored later has a greater one
- * @param lastId the greatest
- * @param hasTransactions whether one of them was sent in a transaction
- * @param gone the numbers of the others: never committed, not for this queue, or waiting elsewhere
+ * @param recordId the ID of the journal record
+ * @param queueId the ID of the queue that the messages belong to
+ * @param number the page number
+ * @param messages the number of messages on the page that can be replayed
+ * @param bytes the total size of the replayable messages
+ * @param first when the oldest replayable message was produced, in milliseconds on the cluster clock
+ * @param last when the newest replayable message was produced
+ * @param firstId the lowest ID of a replayable message; messages stored later have higher IDs
+ * @param lastId the highest ID of a replayable message
+ * @param hasTransactions whether any replayable message was sent in a transaction
+ * @param gone the numbers of the messages that cannot be replayed because they were never committed, are not for
+ *     this queue, or were moved to a bucket
  */
 record KeptPage(
         long recordId,

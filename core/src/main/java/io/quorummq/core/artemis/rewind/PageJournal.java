@@ -8,7 +8,10 @@ import org.apache.activemq.artemis.core.persistence.CoreMessageObjectPools;
 import org.apache.activemq.artemis.core.persistence.Persister;
 import org.apache.activemq.artemis.core.persistence.StorageManager;
 
-/** What is remembered of pages, as records of the message journal: one for each page, and one for each message that left for elsewhere. */
+/**
+ * Stores the metadata of retained pages in the message journal, with one record per page and one per message that was
+ * moved from its page to a bucket.
+ */
 final class PageJournal {
     static final byte PAGE = 101;
     static final byte LEFT = 102;
@@ -24,8 +27,8 @@ final class PageJournal {
         return storage.generateID();
     }
 
-    /** Stores a page as a part of a transaction. */
-    @SuppressWarnings("try") // the lock is only held
+    /** Stores the metadata of a page as part of a transaction. */
+    @SuppressWarnings("try") // The lock only has to be held here.
     void add(long transaction, KeptPage page) throws Exception {
         try (var lock = storage.closeableReadLock()) {
             storage.getMessageJournal()
@@ -33,8 +36,8 @@ final class PageJournal {
         }
     }
 
-    /** Stores as a part of a transaction that this message is elsewhere from then on. */
-    @SuppressWarnings("try") // the lock is only held
+    /** Records, as part of a transaction, that a message was moved from its page to a bucket. */
+    @SuppressWarnings("try") // The lock only has to be held here.
     void add(long transaction, Left left) throws Exception {
         try (var lock = storage.closeableReadLock()) {
             storage.getMessageJournal()
@@ -62,7 +65,7 @@ final class PageJournal {
         }
     }
 
-    /** A message that is no longer on its page, but in a bucket of delayed ones. */
+    /** Identifies a message that was moved from its page to a bucket of delayed messages. */
     record Left(long recordId, long queueId, long page, int message) {}
 
     private static final class Pages implements Persister<KeptPage> {

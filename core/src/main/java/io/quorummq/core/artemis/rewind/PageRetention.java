@@ -25,8 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the pages of one queue for some time after their messages were consumed. Artemis forgets which of them it has delivered when a
- * page is done with; what a rewind needs of that is stored right before.
+ * Retains the pages of one queue for some time after their messages were consumed. Artemis discards its per-message
+ * delivery state when a page is complete, so this class stores the information that a rewind needs just before that
+ * happens.
  */
 final class PageRetention implements PageKeeper {
     private static final Logger LOG = LoggerFactory.getLogger(PageRetention.class);
@@ -73,7 +74,7 @@ final class PageRetention implements PageKeeper {
         return !window.isZero();
     }
 
-    /** A record of the journal, before the queue is served. */
+    /** Restores a record from the journal before the queue is served. */
     void loaded(KeptPage page) {
         pages.put(page.number(), page);
     }
@@ -83,7 +84,10 @@ final class PageRetention implements PageKeeper {
         left.computeIfAbsent(message.page(), page -> new ArrayList<>()).add(message);
     }
 
-    /** Keeps what is produced from now on, or all that it keeps, for this long; nothing any more if that is zero. */
+    /**
+     * Sets the retention time for newly produced messages and for those already retained. A time of zero turns
+     * retention off.
+     */
     void keepFor(Duration time) throws Exception {
         var wasOn = isOn();
         window = time;
@@ -96,13 +100,13 @@ final class PageRetention implements PageKeeper {
         }
     }
 
-    /** What is remembered of the page. */
+    /** Returns the stored metadata of the page, or null if there is none. */
     @Nullable
     KeptPage kept(long page) {
         return pages.get(page);
     }
 
-    /** Has every message go through a page: one in memory would be gone when it is consumed. */
+    /** Forces all messages to be paged, because a message that is kept in memory would be gone once it is consumed. */
     void page() {
         store.startPaging();
     }
@@ -111,10 +115,10 @@ final class PageRetention implements PageKeeper {
         store.keep(null);
         cursor.enableAutoCleanup();
         forget(new ArrayList<>(pages.values()));
-        store.enableCleanup(); // which begins with one
+        store.enableCleanup(); // Enabling cleanup also starts a cleanup run.
     }
 
-    /** Deletes what is remembered of a queue that is gone. */
+    /** Deletes the stored metadata after the queue has been deleted. */
     void forget() throws Exception {
         window = Duration.ZERO;
         store.keep(null);
@@ -128,10 +132,10 @@ final class PageRetention implements PageKeeper {
         }
         var consumed = cursor.locatePageInfo(page);
         return consumed != null
-                && consumed.getCompleteInfo() == null; // what is worth remembering of it was not stored yet
+                && consumed.getCompleteInfo() == null; // The page's metadata has not been stored yet.
     }
 
-    /** Remembers that the message, which this transaction removes, waits elsewhere and comes to the queue once more. */
+    /** Records that the transaction moves the message to a bucket, from which it will reenter the queue later. */
     void leaves(Transaction tx, PagedMessage message) throws Exception {
         var gone = new Left(journal.nextId(), cursor.getId(), message.getPageNumber(), message.getMessageNumber());
         journal.add(tx.getID(), gone);
@@ -139,7 +143,7 @@ final class PageRetention implements PageKeeper {
         loaded(gone);
     }
 
-    /** How many messages were consumed and can come again; about. */
+    /** Returns the approximate number of consumed messages that can be replayed. */
     long count() {
         var count = new long[1];
         cursor.forEachConsumedPage(page -> {
@@ -159,9 +163,10 @@ final class PageRetention implements PageKeeper {
     }
 
     /**
-     * Runs on the thread of the pages, in a storage context of its own.
+     * Rolls over the current page if necessary, stores the metadata of consumed pages and expires old pages. Runs on
+     * the paging thread with its own storage context.
      *
-     * @param clearedBelow messages with smaller ids were deleted for good
+     * @param clearedBelow messages with lower IDs have been deleted permanently
      */
     void maintain(long clearedBelow) throws Exception {
         if (clearedBelow > cleared) {
@@ -185,7 +190,10 @@ final class PageRetention implements PageKeeper {
         }
     }
 
-    /** So that the page that is being written is none of those that are read again. An empty one would stay for good. */
+    /**
+     * Starts a new page, so that the page being written is not among those that are read again. An empty page is not
+     * closed, because it would never be deleted.
+     */
     void closePage() throws Exception {
         store.writeLock();
         try {
@@ -217,7 +225,8 @@ final class PageRetention implements PageKeeper {
         tx.setContainsPersistent();
         tx.commit();
         open.removeAll(done);
-        open.forEach(PageCursorInfo::incrementPendingTX); // one that is done with meanwhile waits for the next time
+        // A page that is completed in the meantime is left for the next run.
+        open.forEach(PageCursorInfo::incrementPendingTX);
         try {
             cursor.cleanupEntries(false);
         } finally {
@@ -231,7 +240,10 @@ final class PageRetention implements PageKeeper {
         pages.put(page.number(), page);
     }
 
-    /** The page is read once more: what it came to is found out again when that is over. */
+    /**
+     * Deletes the metadata of a page that is about to be read again. The metadata is recomputed when the page has been
+     * consumed again.
+     */
     void forget(Transaction tx, long page) throws Exception {
         var before = pages.remove(page);
         if (before != null) {
@@ -239,7 +251,7 @@ final class PageRetention implements PageKeeper {
         }
     }
 
-    /** The messages of this page that wait elsewhere. */
+    /** Returns the numbers of this page's messages that were moved to a bucket. */
     BitSet leftFrom(long page) {
         var numbers = new BitSet();
         left.getOrDefault(page, List.of()).forEach(message -> numbers.set(message.message()));
@@ -283,7 +295,7 @@ final class PageRetention implements PageKeeper {
                 gone);
     }
 
-    /** Those that Artemis has passed over, or that left for elsewhere. */
+    /** Returns the numbers of the messages that Artemis skipped or that were moved to a bucket. */
     private BitSet goneFrom(PageCursorInfo page) {
         var gone = leftFrom(page.getPageId());
         synchronized (page) {
@@ -296,7 +308,7 @@ final class PageRetention implements PageKeeper {
         return gone;
     }
 
-    /** The messages of this page that were consumed and can come again. */
+    /** Returns the numbers of this page's messages that were consumed and can be replayed. */
     BitSet consumedOf(long number) throws Exception {
         var consumed = new BitSet();
         var page = cursor.locatePageInfo(number);
@@ -322,7 +334,7 @@ final class PageRetention implements PageKeeper {
         return consumed;
     }
 
-    /** All that was written to this page. */
+    /** Reads all messages that were written to the page. */
     LinkedList<PagedMessage> messages(long number) throws Exception {
         var page = store.newPageObject(number);
         page.open(false);
@@ -344,21 +356,21 @@ final class PageRetention implements PageKeeper {
                 .toList();
         if (!expired.isEmpty()) {
             forget(expired);
-            store.enableCleanup(); // which begins with one
+            store.enableCleanup(); // Enabling cleanup also starts a cleanup run.
         }
     }
 
-    /** The pages that are done with, and stay. */
+    /** Returns the fully consumed pages that are being retained. */
     List<KeptPage> complete() {
         return pages.values().stream().filter(page -> isComplete(page.number())).toList();
     }
 
-    /** Deletes these before their time. */
+    /** Deletes the given pages before their retention time has elapsed. */
     void giveUp(List<KeptPage> some) {
         store.execute(() -> {
             try {
                 forget(some);
-                store.enableCleanup(); // which begins with one
+                store.enableCleanup(); // Enabling cleanup also starts a cleanup run.
             } catch (Exception e) {
                 LOG.warn(
                         "Failed to delete retained pages of address {}. Their consumed messages remain on disk.",

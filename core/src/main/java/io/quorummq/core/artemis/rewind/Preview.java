@@ -7,7 +7,7 @@ import java.time.Instant;
 import java.util.Optional;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
 
-/** Counts what a rewind would bring back. */
+/** Counts the messages that a rewind would replay. */
 final class Preview {
     private final PageRetention retention;
     private final long since;
@@ -22,7 +22,7 @@ final class Preview {
         this.since = since;
     }
 
-    /** Runs on the thread of the pages. */
+    /** Computes the preview for the queue. Runs on the paging thread. */
     RewindPreview of(GateQueue queue) throws Exception {
         var store = retention.store();
         for (var page = store.getFirstPage(); page <= store.getCurrentWritingPage(); page++) {

@@ -27,14 +27,17 @@ import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.core.transaction.impl.TransactionImpl;
 
 /**
- * Has a queue forget that it consumed what was produced since some time, so that it reads those pages once more. One transaction stores
- * that; what consumers hold meanwhile stays with them.
+ * Rewinds a queue by discarding the acknowledgements of messages produced since a given time, so that the queue reads
+ * their pages again. The change is stored in one transaction. Messages that consumers currently hold stay with them.
  */
 final class Rewind {
-    /** Artemis moves what it has read in portions to where it can be seen; no more than one is on its way. */
+    /**
+     * The number of delivery rounds to wait for. Artemis moves the messages that it has read into the queue in batches,
+     * and no more than one read is in flight.
+     */
     private static final int PORTIONS = 3;
 
-    /** Longer than an acknowledgement takes from one line of Artemis to the next. */
+    /** An upper bound on the time that an acknowledgement takes between two consecutive statements in Artemis. */
     private static final Duration LATE = Duration.ofSeconds(1);
 
     private final ActiveMQServer server;
@@ -45,10 +48,14 @@ final class Rewind {
     private final long clearedBelow;
     private final CompletableFuture<Void> done = new CompletableFuture<>();
     private final List<Change> changes = new ArrayList<>();
-    /** Whether there is anything to store: what nobody has consumed is only read again. */
+    /** Whether the transaction has anything to store. Messages that were not consumed only have to be read again. */
     private boolean isStored;
 
-    /** @param since when the first message was produced that is to come again, in milliseconds of the cluster's clock */
+    /**
+     * Prepares a rewind of the queue.
+     *
+     * @param since the production time of the first message to replay, in milliseconds on the cluster clock
+     */
     Rewind(ActiveMQServer server, GateQueue queue, PageRetention retention, long since) {
         this.server = server;
         this.queue = queue;
@@ -58,14 +65,15 @@ final class Rewind {
         this.clearedBelow = queue.clearing().clearedBelow();
     }
 
-    /** Completes when it is durable. */
+    /** Runs the rewind and returns a future that completes when it is durable. */
     CompletableFuture<Void> run(String client) {
         var wasPaused = queue.isPaused();
         queue.pause();
         settle(PORTIONS, () -> {
             try (var operation = new Operation(server)) {
                 perform();
-                // before the first delivery; in the log it stands behind the commit, and is lost with it
+                // Traced before the first delivery. The event follows the commit in the Raft log, so it is lost if the
+                // commit is lost.
                 queue.trace().rewound(Instant.ofEpochMilli(since), client);
                 operation.whenDurable(() -> done.complete(null), done::completeExceptionally);
             } catch (Throwable e) {
@@ -80,7 +88,10 @@ final class Rewind {
         return done;
     }
 
-    /** All that moves messages of a queue with pages runs on the thread of the pages. */
+    /**
+     * Runs the action after the given number of delivery rounds. It runs on the paging thread, like everything else
+     * that moves messages of a paged queue.
+     */
     private void settle(int portions, Runnable then) {
         if (portions == 0) {
             then.run();
@@ -125,11 +136,14 @@ final class Rewind {
         try {
             retention.store().execute(() -> changes.forEach(Change::noteLate));
         } catch (RejectedExecutionException stopping) {
-            changes.clear(); // the next engine reads what is stored
+            changes.clear(); // The next engine reads the stored acknowledgements.
         }
     }
 
-    /** What nobody has is read again, in its place. */
+    /**
+     * Removes the affected messages that no consumer holds from the queue, so that they are read again in their
+     * original order.
+     */
     private Map<Long, BitSet> takeReady() {
         var ready = new HashMap<Long, BitSet>();
         for (var ref : queue.take(this::isMeant, Integer.MAX_VALUE, false)) {
@@ -169,13 +183,13 @@ final class Rewind {
         return server.getStorageManager();
     }
 
-    /** Of one page. */
+    /** The changes that a rewind makes to one page. */
     private final class Change {
         private final PageCursorInfo before;
         private final long page;
         private final BitSet ready;
         private final List<PagePosition> stay = new ArrayList<>();
-        /** What was consumed when the page was forgotten. */
+        /** The messages that were acknowledged when the page's state was reset. */
         private final BitSet known = new BitSet();
 
         private int messages;
@@ -187,7 +201,7 @@ final class Rewind {
             this.ready = ready;
         }
 
-        /** All on the page was consumed, and one record says so. */
+        /** Rewinds a fully consumed page, for which a single record marks all messages as consumed. */
         void forgetComplete(KeptPage kept, Transaction tx) throws Exception {
             isStored = true;
             storage()
@@ -210,7 +224,7 @@ final class Rewind {
                     var number = message.getMessageNumber();
                     var isElsewhere = elsewhere.get(number);
                     if (!isElsewhere && kept.gone().get(number)) {
-                        continue; // Artemis passes over it once more
+                        continue; // Artemis will skip this message again.
                     }
                     if (isElsewhere || !comesAgain(message)) {
                         var position = new PagePositionImpl(page, number);
@@ -224,7 +238,7 @@ final class Rewind {
             settle(committed);
         }
 
-        /** Some on the page was consumed, with a record each. */
+        /** Rewinds a partly consumed page, which has one record per consumed message. */
         boolean forgetSome(Transaction tx) throws Exception {
             var consumed = consumed();
             if (consumed.isEmpty() && ready.isEmpty()) {
@@ -272,12 +286,15 @@ final class Rewind {
             }
         }
 
-        /** Before the transaction of the rewind: the other way round a crash between the two would lose them. */
+        /**
+         * Erases the transaction IDs of the committed messages. This must happen before the rewind's transaction
+         * commits; in the opposite order, a crash between the two steps would lose the messages.
+         */
         private void settle(BitSet committed) throws Exception {
             retention.store().eraseTransactionIds(page, committed);
         }
 
-        /** What Artemis has in memory follows what is stored. */
+        /** Updates Artemis' in-memory state to match what was stored. */
         void apply() throws Exception {
             var held = held();
             var records = stay.stream().map(PagePosition::getRecordID).toList();
@@ -286,7 +303,8 @@ final class Rewind {
                     if (number >= 0) {
                         known.set(number);
                     }
-                    position.setRecordID(-1); // it is deleted, or stays
+                    // The record is already deleted or must be kept, so Artemis must not delete it.
+                    position.setRecordID(-1);
                 });
             }
             before.setCompleteInfo(null);
@@ -304,7 +322,7 @@ final class Rewind {
             }
         }
 
-        /** Who acknowledged at that very moment may have told the page that was forgotten. */
+        /** Carries over acknowledgements that raced with the rewind and were recorded in the page's discarded state. */
         void noteLate() {
             var late = new ArrayList<PagePosition>();
             synchronized (before) {
@@ -317,7 +335,10 @@ final class Rewind {
             late.forEach(cursor::positionIgnored);
         }
 
-        /** What was read from the page, and neither consumed nor taken back. */
+        /**
+         * Returns the messages that were read from the page and have been neither acknowledged nor removed from the
+         * queue by this rewind.
+         */
         private BitSet held() {
             var held = new BitSet();
             synchronized (before) {

@@ -12,7 +12,10 @@ import org.apache.activemq.artemis.core.paging.PagingManager;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Gives up the oldest of what all queues keep where it takes too much of the disk, before a sender would be refused for it. */
+/**
+ * Deletes the oldest retained pages, across all queues, when retention uses too much disk space. It acts before
+ * producers would be rejected for lack of space.
+ */
 final class RewindDisk {
     private static final Logger LOG = LoggerFactory.getLogger(RewindDisk.class);
 
@@ -25,7 +28,7 @@ final class RewindDisk {
         this.bytesMax = bytesMax;
     }
 
-    /** A page, and who keeps it. */
+    /** A retained page together with the retention that owns it. */
     private record Kept(PageRetention by, KeptPage page) {}
 
     void check(Collection<PageRetention> retentions, PagingManager paging) {
@@ -58,11 +61,14 @@ final class RewindDisk {
         givenUp.forEach(PageRetention::giveUp);
     }
 
-    /** Senders are refused below the limit; until half as much again is free nothing is kept. */
+    /**
+     * Returns how many more bytes must be free on the disk. Producers are rejected below the disk limit, so no page is
+     * retained unless 1.5 times that limit is free.
+     */
     private long missingOnDisk(PagingManager paging) {
         var usable = paging.getDiskUsableSpace();
         if (paging.getDiskTotalSpace() <= 0) {
-            return 0; // nobody has looked yet
+            return 0; // The disk has not been measured yet.
         }
         var limit = DiskLimit.of(configuration).requiredFreeBytes(paging.getDiskTotalSpace());
         return limit + limit / 2 - usable;

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps what queues with {@code rewindSeconds} have consumed, and has it come again. */
+/** Retains the consumed messages of queues that have {@code rewindSeconds} set, and replays them on request. */
 public final class RewindEngine implements EnginePart, ActiveMQServerQueuePlugin {
     private static final Logger LOG = LoggerFactory.getLogger(RewindEngine.class);
     private static final Duration PERIOD = Duration.ofSeconds(1);
@@ -48,10 +48,15 @@ public final class RewindEngine implements EnginePart, ActiveMQServerQueuePlugin
     private final FeatureLevel level;
     private final Map<Long, PageRetention> retentions = new ConcurrentHashMap<>();
 
-    /** Those that keep something, or are to: the others, which may be many, are not looked at each second. */
+    /**
+     * The retentions that hold pages or are configured to. The others, which may be numerous, are skipped by the
+     * maintenance task that runs every second.
+     */
     private final Map<Long, PageRetention> inUse = new ConcurrentHashMap<>();
 
-    /** For each queue that this leader has rewound, the id below which its messages may have been delivered before. */
+    /**
+     * For each queue that this leader has rewound, the message ID below which messages may have been delivered before.
+     */
     private final Map<Long, Long> rewoundBelow = new ConcurrentHashMap<>();
 
     private final Set<Long> orphans = new HashSet<>();
@@ -59,9 +64,9 @@ public final class RewindEngine implements EnginePart, ActiveMQServerQueuePlugin
     private @Nullable ScheduledFuture<?> next;
 
     /**
-     * Keeps nothing yet.
+     * Creates the engine part, which retains nothing yet.
      *
-     * @param diskMax how many bytes of the disk all queues together may take for it
+     * @param diskMax the maximum disk space for the retained pages of all queues together, in bytes
      */
     public RewindEngine(ActiveMQServer server, EngineContext context, long diskMax) {
         this.server = server;
@@ -70,7 +75,10 @@ public final class RewindEngine implements EnginePart, ActiveMQServerQueuePlugin
         this.level = context.level();
     }
 
-    /** Every queue that CMQ callers may see can be rewound some day. */
+    /**
+     * Makes the pages of every queue that is visible to CMQ callers seekable, because rewind may be enabled for it
+     * later.
+     */
     @Override
     public PageSubscription pagesOf(QueueConfiguration queue, PageSubscription pages) {
         if (!pages.isPersistent()
@@ -92,7 +100,7 @@ public final class RewindEngine implements EnginePart, ActiveMQServerQueuePlugin
             inUse.put(queueId, retention);
         }
         if (!time.isZero() && !level.allows(FeatureLevel.TOPICS)) {
-            return; // an older leader would delete the pages
+            return; // A leader that runs an older version would delete the pages.
         }
         try {
             retention.keepFor(time);
@@ -104,7 +112,7 @@ public final class RewindEngine implements EnginePart, ActiveMQServerQueuePlugin
         }
     }
 
-    /** Keeps for as long as the queue's attributes say now. */
+    /** Applies the retention time from the queue's current attributes. */
     public void settle(GateQueue queue) {
         var retention = retentions.get(queue.getID());
         if (retention != null) {
@@ -186,12 +194,12 @@ public final class RewindEngine implements EnginePart, ActiveMQServerQueuePlugin
                     return;
                 }
             } else if (!rewindOf(queue).isZero()) {
-                settle(queue); // all nodes may be upgraded by now
+                settle(queue); // All nodes may have been upgraded by now.
             }
         }
     }
 
-    @SuppressWarnings("try") // the context is only held
+    @SuppressWarnings("try") // The storage context only has to be held here.
     private void maintain(GateQueue queue, PageRetention retention) {
         try (var operation = new Operation(server)) {
             retention.maintain(queue.clearing().clearedBelow());
@@ -206,21 +214,21 @@ public final class RewindEngine implements EnginePart, ActiveMQServerQueuePlugin
         }
     }
 
-    /** Has everything come again that was produced since then; completes when that is durable. */
+    /** Replays all messages produced since the given time. The returned stage completes when the rewind is durable. */
     public CompletionStage<Void> rewind(GateQueue queue, Instant since, String client) {
         var rewind = new Rewind(server, queue, retentionOf(queue), since.toEpochMilli());
         rewoundBelow.put(queue.getID(), server.getStorageManager().generateID());
         return rewind.run(client);
     }
 
-    /** Whether the message was in its queue when this leader last rewound that queue. */
+    /** Returns whether the message was in its queue when this leader last rewound that queue. */
     public boolean isRewound(MessageReference ref) {
         return !rewoundBelow.isEmpty()
                 && ref.isPaged()
                 && ref.getMessageID() < rewoundBelow.getOrDefault(ref.getQueue().getID(), 0L);
     }
 
-    /** What {@link #rewind} would bring back. */
+    /** Returns a summary of the messages that {@link #rewind} would replay. */
     public CompletionStage<RewindPreview> preview(GateQueue queue, Instant since) {
         var retention = retentionOf(queue);
         return new Calls(retention.store().getExecutor())
@@ -242,7 +250,7 @@ public final class RewindEngine implements EnginePart, ActiveMQServerQueuePlugin
         return retention;
     }
 
-    /** How many messages of this queue were consumed and can come again; about. */
+    /** Returns the approximate number of consumed messages of the queue that can be replayed. */
     public long count(GateQueue queue) {
         var retention = retentions.get(queue.getID());
         return retention == null || !retention.isOn() ? 0 : retention.count();

@@ -8,7 +8,10 @@ import org.apache.activemq.artemis.core.paging.cursor.PageSubscription;
 import org.apache.activemq.artemis.core.paging.cursor.PagedReference;
 import org.jspecify.annotations.Nullable;
 
-/** The pages of a queue, whose reader can be sent back to their beginning. Artemis' queue asks for one reader, and keeps it. */
+/**
+ * A page subscription whose iterator can be reset to the first page. This is needed because an Artemis queue requests
+ * one iterator and keeps it.
+ */
 public final class SeekablePages extends ForwardingPageSubscription {
     private final PageSubscription pages;
     private @Nullable Reader reader;
@@ -18,12 +21,12 @@ public final class SeekablePages extends ForwardingPageSubscription {
         this.pages = pages;
     }
 
-    /** What Artemis made. */
+    /** Returns the underlying Artemis page subscription. */
     PageSubscription cursor() {
         return pages;
     }
 
-    /** The first one is the queue's. */
+    /** Returns a new iterator. Only the first one, which belongs to the queue, can be reset. */
     @Override
     public PageIterator iterator() {
         if (reader != null) {
@@ -33,7 +36,9 @@ public final class SeekablePages extends ForwardingPageSubscription {
         return reader;
     }
 
-    /** Has the queue read from the first page on, where it passes over what it has consumed or holds. */
+    /**
+     * Resets the queue's iterator to the first page. The queue skips the messages that it has consumed or still holds.
+     */
     void readAgain() {
         if (reader != null) {
             reader.restart();

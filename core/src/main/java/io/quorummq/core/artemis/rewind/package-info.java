@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** Queues that can be rewound: their pages stay after their messages were consumed, for as long as the queue says. */
+/** Rewindable queues, whose pages are retained for a configured time after their messages were consumed. */
 @NullMarked
 package io.quorummq.core.artemis.rewind;
 

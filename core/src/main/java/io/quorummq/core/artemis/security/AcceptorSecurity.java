@@ -12,7 +12,7 @@ import org.apache.activemq.artemis.core.remoting.impl.netty.NettyAcceptorFactory
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The settings of an Artemis configuration without which {@link CredentialSecurityManager} could be bypassed. */
+/** Enforces the Artemis configuration settings without which {@link CredentialSecurityManager} could be bypassed. */
 public final class AcceptorSecurity {
     private static final String SASL_MECHANISMS = "saslMechanisms";
     private static final Logger LOG = LoggerFactory.getLogger(AcceptorSecurity.class);
@@ -22,18 +22,20 @@ public final class AcceptorSecurity {
 
     private final SecureRandom random;
 
-    /** The random numbers make the password of Artemis' own cluster user. */
+    /** Creates an instance that uses the random source to generate the password of Artemis' cluster user. */
     public AcceptorSecurity(SecureRandom random) {
         this.random = random;
     }
 
     /**
-     * Completes the configuration, which must not be in use yet: every network acceptor offers SCRAM-SHA-256 and PLAIN
-     * to AMQP clients, or PLAIN alone where SCRAM would fail, unless it names its {@code saslMechanisms} itself; Artemis' cluster user gets a random password,
-     * unless the operator gave it one; and Artemis caches neither logins nor permissions.
+     * Completes the configuration, which must not be in use yet. Every network acceptor that does not set
+     * {@code saslMechanisms} itself offers SCRAM-SHA-256 and PLAIN to AMQP clients, or only PLAIN if SCRAM would fail.
+     * Artemis' cluster user gets a random password unless the operator has set one. Artemis' authentication and
+     * authorization caches are disabled.
      *
-     * @param areHashed whether there are passwords of which only a hash is known; Qpid JMS takes SCRAM where it is offered
-     * @throws CredentialException if the configuration switches security off
+     * @param areHashed whether some passwords are stored only as hashes; this rules out SCRAM, which Qpid JMS
+     *     chooses whenever it is offered
+     * @throws CredentialException if the configuration disables security
      */
     public void applyTo(Configuration configuration, boolean areHashed) {
         if (!configuration.isSecurityEnabled()) {
@@ -41,10 +43,10 @@ public final class AcceptorSecurity {
                     "security-enabled is false, but every connection must authenticate. Remove the"
                             + " setting from broker.xml");
         }
-        // The cache takes a missing password for an empty one: whom SCRAM let in without a password could then be
-        // impersonated by anyone with an empty one. It would also keep removed credentials valid.
+        // The cache treats a missing password as an empty one, so anyone could use an empty password to impersonate a
+        // user who authenticated with SCRAM. It would also keep removed credentials valid.
         configuration.setAuthenticationCacheSize(0);
-        // by the user's name, whatever became of the roles
+        // This cache is keyed by user name and would ignore changes to the user's roles.
         configuration.setAuthorizationCacheSize(0);
         if (ActiveMQDefaultConfiguration.getDefaultClusterPassword().equals(configuration.getClusterPassword())) {
             configuration.setClusterPassword(randomPassword());

@@ -5,7 +5,10 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.apache.activemq.artemis.core.config.WildcardConfiguration;
 
-/** Addresses that consumers, or {@code <security-setting match>}, name at once: {@code orders.*.#}. */
+/**
+ * An address that may contain wildcards, such as {@code orders.*.#}, as used by consumers and by
+ * {@code <security-setting match>}.
+ */
 final class AddressPattern {
     private final List<String> words;
     private final WildcardConfiguration wildcards;
@@ -16,15 +19,15 @@ final class AddressPattern {
         this.wildcards = wildcards;
     }
 
-    /** Whether this is more than one address. */
+    /** Returns whether this pattern can match more than one address. */
     boolean isMany() {
         return wildcards.isRoutingEnabled() && words.stream().anyMatch(word -> isAnyWords(word) || isOneWord(word));
     }
 
-    /** Whether there can be an address that is one of these and one of those. */
+    /** Returns whether some address can match both this pattern and the other one. */
     boolean meets(AddressPattern other) {
         var those = other.words;
-        // [i][j]: whether what follows here from i on, and there from j on, meets
+        // Element [i][j] is true if this pattern from word i on overlaps the other pattern from word j on.
         var meets = new boolean[words.size() + 1][those.size() + 1];
         for (var i = words.size(); i >= 0; i--) {
             for (var j = those.size(); j >= 0; j--) {
@@ -46,7 +49,7 @@ final class AddressPattern {
         return meets[0][0];
     }
 
-    /** Whether all of those addresses are of these. */
+    /** Returns whether every address that matches the other pattern also matches this one. */
     boolean covers(AddressPattern other) {
         var those = other.words;
         var covers = new boolean[words.size() + 1][those.size() + 1];
@@ -72,7 +75,10 @@ final class AddressPattern {
         return word.equals(wildcards.getAnyWordsString());
     }
 
-    /** Also {@code ord*}, which Artemis knows in settings: for any word, then, to be safe. */
+    /**
+     * Returns whether the word is a single-word wildcard. To be safe, a partial wildcard such as {@code ord*}, which
+     * Artemis allows in settings, is treated as matching any word.
+     */
     private boolean isOneWord(String word) {
         return word.contains(wildcards.getSingleWordString());
     }

@@ -9,7 +9,9 @@ import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.security.CheckType;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 
-/** What CMQ callers may do with queues and topics: what the same credential may do by JMS. */
+/**
+ * Checks the permissions of CMQ callers on queues and topics. A credential has the same permissions as it has over JMS.
+ */
 public final class CallerPermissions {
     private final ActiveMQServer server;
     private final CredentialSecurityManager security;
@@ -19,7 +21,10 @@ public final class CallerPermissions {
         this.security = security;
     }
 
-    /** What the credential of this id lacks to do this at an address, as broker.xml calls it; empty if it may. */
+    /**
+     * Returns the permission, by its name in broker.xml, that the credential lacks for this operation on the address.
+     * Returns an empty result if the operation is allowed.
+     */
     public Optional<String> lacking(String account, Permission permission, SimpleString address) {
         var lacking = looked(account, permission, address);
         if (permission != Permission.SEE) {
@@ -32,13 +37,16 @@ public final class CallerPermissions {
         return security.tenantOf(account);
     }
 
-    /** Whether the credential of this id may manage the whole broker. */
+    /** Returns whether the credential with this ID may manage the whole broker. */
     public boolean mayManage(String account) {
         return security.lacking(account, server.getConfiguration().getManagementAddress(), CheckType.MANAGE)
                 .isEmpty();
     }
 
-    /** The same for the default tenant; for another one, whether it may see all clients of that. */
+    /**
+     * Returns whether the credential may see all clients of its own tenant. For the default tenant, this is the same as
+     * managing the whole broker.
+     */
     public boolean mayManageItsTenant(String account) {
         var own = tenantOf(account)
                 .addressOf(server.getConfiguration().getManagementAddress().toString());

@@ -11,14 +11,15 @@ import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.protocol.amqp.exceptions.ActiveMQAMQPNotFoundException;
 
 /**
- * Limits the exemption for {@link TemporaryQueues} to queues and addresses that have generated names and end with their connection.
- * For everything else, a session needs the permission from one of its roles.
+ * Restricts the exemption for {@link TemporaryQueues} to queues and addresses that have generated names and are deleted
+ * when their connection closes. For everything else, a session needs the permission from one of its roles.
  */
 public record CreationRules(ActiveMQServer server, CredentialSecurityManager security, SecurityAuth session) {
     /**
      * Checks a queue that the session is about to create.
      *
-     * @param endsWithConnection false also for a shared subscription, which stays until its last consumer has left
+     * @param endsWithConnection whether the queue is deleted when its connection closes; false for a shared
+     *     subscription, which exists until its last consumer has left
      */
     public void checkQueue(QueueConfiguration queue, boolean endsWithConnection) throws ActiveMQException {
         var address = queue.getAddress();
@@ -30,7 +31,10 @@ public record CreationRules(ActiveMQServer server, CredentialSecurityManager sec
         }
     }
 
-    /** For an address that is not temporary. The usual cause of a rejection is a reply to a temporary queue that has been deleted. */
+    /**
+     * Checks the creation of an address that is not temporary. The usual cause of a rejection is a reply to a temporary
+     * queue that has been deleted.
+     */
     public void checkPermanentAddress(SimpleString address) throws ActiveMQException {
         if (server.getAddressInfo(address) != null) {
             requireRole(CheckType.CREATE_ADDRESS, address);

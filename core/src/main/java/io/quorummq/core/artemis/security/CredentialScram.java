@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One AMQP client's SCRAM-SHA-256 exchange; Artemis hands its subject on only if the exchange succeeds. */
+/**
+ * The server side of one AMQP client's SCRAM-SHA-256 exchange. Artemis uses the resulting subject only if the exchange
+ * succeeds.
+ */
 final class CredentialScram extends SCRAMServerSASL {
     private static final Logger LOG = LoggerFactory.getLogger(CredentialScram.class);
     private static final byte[] NOTHING = {};
@@ -35,7 +38,7 @@ final class CredentialScram extends SCRAMServerSASL {
         this.remoteAddress = remoteAddress;
     }
 
-    /** A client that sends no initial response at all is refused like one that sends a wrong one. */
+    /** Processes the client's next SASL message. A missing initial response is rejected like an incorrect one. */
     @Override
     public byte @Nullable [] processSASL(byte @Nullable [] bytes) {
         var message = bytes == null ? NOTHING : bytes;
@@ -45,12 +48,15 @@ final class CredentialScram extends SCRAMServerSASL {
         return super.processSASL(message);
     }
 
-    /** Salt and nonce are the same for all keys, and so is what the client was told: each key can be tried. */
+    /**
+     * Selects the key that matches the client's proof. Every key can be tried, because all keys share the salt and the
+     * nonce and therefore the server's first message.
+     */
     private void chooseKey(String clientFinalMessage) {
         for (var secret : known) {
             scram.prepareFirstMessage(secret.data());
             var isProved = isProved(clientFinalMessage);
-            scram.prepareFirstMessage(secret.data()); // back to this step
+            scram.prepareFirstMessage(secret.data()); // Resets the exchange to this step.
             if (login != null) {
                 login.isBy(secret.key());
             }
@@ -108,6 +114,6 @@ final class CredentialScram extends SCRAMServerSASL {
 
     @Override
     public void done() {
-        // nothing is kept that would have to be given back
+        // There are no resources to release.
     }
 }

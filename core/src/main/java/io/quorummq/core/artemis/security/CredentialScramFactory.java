@@ -14,12 +14,12 @@ import org.apache.activemq.artemis.spi.core.remoting.Connection;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Offers SCRAM-SHA-256 over QuorumMQ's credentials to the AMQP clients of a broker that has a
- * {@link CredentialSecurityManager}; other brokers of the same process keep Artemis' own SCRAM.
+ * Provides SCRAM-SHA-256 authentication against QuorumMQ's credentials to the AMQP clients of a broker that has a
+ * {@link CredentialSecurityManager}. Other brokers in the same process keep Artemis' own SCRAM.
  *
- * <p>Artemis finds it by its service loader and prefers it by its precedence. It takes the place of a JAAS login module
- * and so needs no configuration that the whole process would have to share. As with Artemis' own, an acceptor offers
- * the mechanism only if its parameter {@code saslMechanisms} says so.
+ * <p>Artemis discovers this factory through the service loader and prefers it because of its precedence. It replaces a
+ * JAAS login module and therefore needs no process-wide configuration. As with Artemis' own implementation, an acceptor
+ * offers the mechanism only if its {@code saslMechanisms} parameter lists it.
  */
 public final class CredentialScramFactory implements ServerSASLFactory {
     private static final int PRECEDENCE = 1_000;

@@ -26,14 +26,14 @@ import org.apache.activemq.artemis.utils.CompositeAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers Artemis' questions who may come in, and who may do what: secretId and secretKey are user and password of every protocol,
- * and {@link Permissions} are for the roles of a credential.
+ * Authenticates and authorizes Artemis clients against QuorumMQ's credentials. For every protocol, the secretId is the
+ * user name and the secretKey is the password. {@link Permissions} are granted to the roles of a credential.
  *
- * <p>A connection inside this process that names no user is the node's own, or a plugin's; it need not log in and may do everything.
- * Nobody else comes in without a credential.
+ * <p>An in-process connection without a user name belongs to the node itself or to a plugin. It does not have to
+ * authenticate and has all permissions. Every other connection needs a credential.
  *
- * <p>Artemis asks on each login and again for each permission it checks, each message among them, so that a changed credential
- * counts for open connections too.
+ * <p>Artemis calls this manager for each login and again for each permission check, including the one for each message,
+ * so a changed credential also applies to open connections.
  */
 public final class CredentialSecurityManager implements ActiveMQSecurityManager5 {
     private static final Subject INTERNAL =
@@ -46,7 +46,10 @@ public final class CredentialSecurityManager implements ActiveMQSecurityManager5
     private final Refusals refusals;
     private final Refusals denials;
 
-    /** The random numbers salt the SCRAM secrets; the clock limits the log lines about what is refused. */
+    /**
+     * Creates the manager. The random source salts the SCRAM secrets, and the clock is used to rate-limit log lines
+     * about rejected logins and operations.
+     */
     public CredentialSecurityManager(
             Credentials credentials, Permissions permissions, InstantSource clock, SecureRandom random) {
         this.credentials = credentials;
@@ -73,13 +76,13 @@ public final class CredentialSecurityManager implements ActiveMQSecurityManager5
         if (!credential.tenant().isDefault()
                 && connection != null
                 && connection.getProtocolName().startsWith("MQTT")) {
-            // MQTT client ids, and the queues named after them, share one namespace
+            // MQTT client IDs, and the queues named after them, share one namespace.
             return refused(user, connection, "MQTT is available only to the default tenant");
         }
         var subject = connection == null ? null : connection.getSubject();
         var login = Login.of(subject);
         if (login != null && login.isRepeated(credential, password)) {
-            // as for each message
+            // This is the fast path, taken for each message.
             return login.credential().equals(credential) ? subject : subjectOf(login.with(credential));
         }
         if (password == null) {
@@ -97,7 +100,7 @@ public final class CredentialSecurityManager implements ActiveMQSecurityManager5
         if (login == null) {
             return subject != null && !subject.getPrincipals(OwnProcess.class).isEmpty();
         }
-        // with the queue, where there is one: orders::subscription
+        // The address includes the queue name if there is one, as in orders::subscription.
         var bare = CompositeAddress.extractAddressName(address);
         var queue = CompositeAddress.isFullyQualified(address) ? CompositeAddress.extractQueueName(address) : null;
         if (permissions.allow(login.credential(), roles, checkType, bare, queue)) {
@@ -111,7 +114,10 @@ public final class CredentialSecurityManager implements ActiveMQSecurityManager5
         return false;
     }
 
-    /** Whether this session's login still holds and allows it to send there; a refusal is for Artemis to find and tell. */
+    /**
+     * Returns whether the session's login is still valid and allows sending to the address. Detecting and reporting a
+     * denial is left to Artemis.
+     */
     boolean maySend(SecurityAuth session, SimpleString address) {
         var login = Login.of(session.getRemotingConnection().getSubject());
         if (login == null || session.getUsername() == null) {
@@ -123,7 +129,10 @@ public final class CredentialSecurityManager implements ActiveMQSecurityManager5
                 && permissions.allow(credential, CheckType.SEND, address);
     }
 
-    /** Whether no role of this user allows this, but the exemption for temporary queues does. */
+    /**
+     * Returns whether the operation is allowed only by the exemption for temporary queues and not by any role of the
+     * user.
+     */
     boolean isOnlyExempt(@Nullable String user, CheckType permission, SimpleString address) {
         return Optional.ofNullable(user)
                 .flatMap(credentials::find)
@@ -135,7 +144,7 @@ public final class CredentialSecurityManager implements ActiveMQSecurityManager5
         return permissions.temporaryQueues().isGenerated(name.toString());
     }
 
-    /** Whether this address exists for a user; every one does for this process itself. */
+    /** Returns whether the address is visible to the user. All addresses are visible to this process itself. */
     public boolean reaches(@Nullable String user, SimpleString address) {
         return user == null
                 || !owners().areSeveral()
@@ -146,8 +155,8 @@ public final class CredentialSecurityManager implements ActiveMQSecurityManager5
     }
 
     /**
-     * Rejects a client id with a tenant's prefix, unless the user is an operator. The ids of a tenant's own users always get their
-     * tenant's prefix, so they cannot collide with those of others.
+     * Rejects a client ID with a tenant's prefix, unless the user is an operator. The IDs of a tenant's own users
+     * always get their tenant's prefix, so they cannot collide with those of others.
      */
     public void checkClientId(@Nullable String user, @Nullable String clientId, RemotingConnection connection)
             throws ActiveMQSecurityException {
@@ -165,7 +174,9 @@ public final class CredentialSecurityManager implements ActiveMQSecurityManager5
         }
     }
 
-    /** The default tenant for who has no credential, as this process itself. */
+    /**
+     * Returns the user's tenant, or the default tenant for a caller without a credential, such as this process itself.
+     */
     public TenantName tenantOf(@Nullable String user) {
         return Optional.ofNullable(user)
                 .flatMap(credentials::find)
@@ -177,24 +188,27 @@ public final class CredentialSecurityManager implements ActiveMQSecurityManager5
         return permissions.owners();
     }
 
-    /** Logs a refusal. */
+    /** Logs that an operation was denied for lack of a permission. */
     public void tell(String secretId, @Nullable String from, String permission, String address) {
         denials.addOnce(secretId, from, "the user lacks permission " + permission + " on address " + address);
     }
 
-    /** The id by which the client of a connection logged in last. */
+    /** Returns the ID of the credential with which the connection's client last logged in. */
     public static Optional<String> userOf(RemotingConnection connection) {
         return Optional.ofNullable(Login.of(connection.getSubject()))
                 .map(login -> login.credential().secretId());
     }
 
-    /** For callers that do not come by Artemis: the first of these permissions that a credential lacks, as broker.xml calls it. */
+    /**
+     * Returns the first of the given permissions that the credential lacks, by its name in broker.xml. This is for
+     * callers that do not connect through Artemis.
+     */
     public Optional<String> lacking(String secretId, SimpleString address, CheckType... needed) {
         var credential = credentials.find(secretId);
         return Arrays.stream(needed)
                 .filter(permission -> credential.isEmpty()
                         || !permissions.allow(credential.get(), permission, address)
-                        // these callers create no temporary addresses
+                        // These callers never create temporary addresses.
                         || (permission == CheckType.CREATE_ADDRESS && isOnlyExempt(secretId, permission, address)))
                 .findFirst()
                 .map(Permissions::name);
@@ -232,7 +246,7 @@ public final class CredentialSecurityManager implements ActiveMQSecurityManager5
         return password == null && connection != null && connection.getTransportConnection() instanceof InVMConnection;
     }
 
-    /** The key of the credential that this password is, if it is one. */
+    /** Returns the credential's key that matches the password, or null if none does. */
     private @Nullable String keyOf(Credential credential, String password) {
         for (var key : credential.keys()) {
             if (passwords.isOf(key, password)) {
@@ -247,7 +261,10 @@ public final class CredentialSecurityManager implements ActiveMQSecurityManager5
         return new Subject(true, Set.<Principal>of(user), Set.of(login), Set.of());
     }
 
-    /** On the subject of whoever connects from inside this process; a credential may have any name. */
+    /**
+     * The principal that marks a connection from inside this process. A user name cannot serve as the marker, because a
+     * credential may have any name.
+     */
     private record OwnProcess() implements Principal {
         @Override
         public String getName() {

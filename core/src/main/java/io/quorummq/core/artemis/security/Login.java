@@ -6,11 +6,13 @@ import java.util.Objects;
 import javax.security.auth.Subject;
 import org.jspecify.annotations.Nullable;
 
-/** On the subject of a connection: by which credential, and by which key of it, its client logged in. */
+/**
+ * Records the credential and the key with which a client logged in. It is attached to the subject of the connection.
+ */
 final class Login {
     private final Credential credential;
     private final @Nullable String remoteAddress;
-    /** Null is SCRAM's, which never hands it over. */
+    /** Null after a SCRAM login, which never transmits the password. */
     private final @Nullable String password;
 
     private volatile String key;
@@ -26,17 +28,20 @@ final class Login {
         return new Login(credential, key, password, remoteAddress);
     }
 
-    /** Counts only when the exchange has succeeded, and is by this key until {@link #isBy another} proves to be it. */
+    /**
+     * Creates a SCRAM login, which is valid only once the exchange has succeeded. It uses the given key unless
+     * {@link #isBy another key} turns out to match.
+     */
     static Login byScram(Credential credential, String key, @Nullable String remoteAddress) {
         return new Login(credential, key, null, remoteAddress);
     }
 
-    /** The same by this credential, which has changed since. */
+    /** Returns a copy of this login for the updated credential. */
     Login with(Credential changed) {
         return new Login(changed, key, password, remoteAddress);
     }
 
-    /** The one that this subject has, if it is that of a client. */
+    /** Returns the login attached to the subject, or null if the subject is not that of a client. */
     static @Nullable Login of(@Nullable Subject subject) {
         if (subject != null) {
             for (var one : subject.getPublicCredentials()) {
@@ -48,7 +53,7 @@ final class Login {
         return null;
     }
 
-    /** Whether the credential as it is now still has this key and all roles that it had. */
+    /** Returns whether the current version of the credential still has this login's key and all of its former roles. */
     boolean isGoodFor(Credential now) {
         return now.keys().contains(key) && now.allowsAllOf(credential);
     }
@@ -61,7 +66,10 @@ final class Login {
         return credential;
     }
 
-    /** Whether whoever has this credential now comes with this password, or without one after SCRAM, as at this login. */
+    /**
+     * Returns whether the request repeats this login. It must use the same credential and the same password (none after
+     * SCRAM), and the credential must still have the key.
+     */
     boolean isRepeated(Credential now, @Nullable String given) {
         return credential.secretId().equals(now.secretId())
                 && Objects.equals(password, given)

@@ -10,7 +10,7 @@ import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The clients of all protocols that are connected to a broker now. */
+/** Closes the open client connections of any protocol whose credential was removed or changed. */
 public final class OpenConnections {
     private static final Logger LOG = LoggerFactory.getLogger(OpenConnections.class);
 
@@ -23,8 +23,9 @@ public final class OpenConnections {
     }
 
     /**
-     * Ends every connection that could not be made again by what this id is now: consumers are asked for their permission once. Their
-     * unacknowledged messages become visible again.
+     * Closes every connection of this credential that would not be granted the same access now. This is necessary
+     * because a consumer's permission is checked only once. The unacknowledged messages of these connections become
+     * visible again.
      */
     public void closeThoseOf(String secretId) {
         var now = credentials.find(secretId);
@@ -49,7 +50,10 @@ public final class OpenConnections {
                 : hasSessionOf(secretId, connection);
     }
 
-    /** A core connection may have sessions of several users, and keeps the last login alone. */
+    /**
+     * Returns whether the connection has a session of this user. A Core connection may have sessions of several users
+     * but remembers only the last login.
+     */
     private boolean hasSessionOf(String secretId, RemotingConnection connection) {
         return server.getSessions(String.valueOf(connection.getID())).stream()
                 .anyMatch(session -> secretId.equals(session.getUsername()));

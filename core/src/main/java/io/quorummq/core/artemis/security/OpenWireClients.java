@@ -14,13 +14,14 @@ import org.apache.activemq.artemis.core.security.SecurityAuth;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who ends a durable subscription or a distributed transaction over OpenWire: Artemis does that for anybody, without a word of who
- * asks, or whether they have logged in. The same thread gets the command first.
+ * Identifies the OpenWire client that removes a durable subscription or ends a distributed transaction. Artemis
+ * performs these commands for any client, without passing on who sent them or whether that client has logged in. An
+ * interceptor sees each command first, on the same thread, and records the client.
  */
 public final class OpenWireClients {
     private static final String INTERCEPTOR = "org.apache.activemq.artemis.core.protocol.openwire.OpenWireInterceptor";
     private static final Set<String> FOR_ANYBODY = Set.of("RemoveSubscriptionInfo", "TransactionInfo");
-    /** No credential has this id. */
+    /** An ID that no credential can have. */
     private static final String NOBODY = "";
 
     private static final ThreadLocal<@Nullable Command> LAST = new ThreadLocal<>();
@@ -31,7 +32,10 @@ public final class OpenWireClients {
         this.security = security;
     }
 
-    /** Sees all commands of OpenWire, whose classes this module does not know; empty if nobody speaks it here. */
+    /**
+     * Returns an interceptor for all OpenWire commands, or an empty result if OpenWire is not on the class path. It is
+     * a dynamic proxy because this module does not depend on the OpenWire classes.
+     */
     public Optional<BaseInterceptor<?>> interceptor(UnsafeMessages unsafe) {
         try {
             var kind = Class.forName(INTERCEPTOR);
@@ -63,7 +67,7 @@ public final class OpenWireClients {
         };
     }
 
-    /** Artemis keeps client ids in one space. */
+    /** Adds the tenant's prefix to the client ID, because Artemis keeps all client IDs in one namespace. */
     private void prefixClientId(Object command) throws ReflectiveOperationException {
         var kind = command.getClass();
         if (!kind.getSimpleName().equals("ConnectionInfo")) {
@@ -75,13 +79,19 @@ public final class OpenWireClients {
         }
     }
 
-    /** The client whose command this thread performs; null if it performs none of these. */
+    /**
+     * Returns the client whose command this thread is executing, or null if it is not executing one of the tracked
+     * commands.
+     */
     public @Nullable SecurityAuth current() {
         var last = LAST.get();
         return last != null && last.context == OperationContextImpl.getContext() ? last.client : null;
     }
 
-    /** The id by which that client has logged in, or one that nobody has; null if this thread performs none of these commands. */
+    /**
+     * Returns the ID with which the current client logged in, or an ID that no credential has if it has not logged in.
+     * Returns null if this thread is not executing one of the tracked commands.
+     */
     public @Nullable String currentUser() {
         var client = current();
         return client == null
@@ -90,6 +100,10 @@ public final class OpenWireClients {
                         .orElse(NOBODY);
     }
 
-    /** @param context the thread's while it performs the command, and not afterwards */
+    /**
+     * An intercepted command and the client that sent it.
+     *
+     * @param context the thread's operation context, which is current only while the command is being executed
+     */
     private record Command(SecurityAuth client, @Nullable OperationContext context) {}
 }

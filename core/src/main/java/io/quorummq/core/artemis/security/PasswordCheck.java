@@ -12,13 +12,16 @@ import java.util.concurrent.ConcurrentMap;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/** Compares passwords with stored keys; Artemis asks for each message, and a hash takes milliseconds by intent. */
+/**
+ * Verifies passwords against stored keys and caches successful hash checks. Artemis verifies the password for each
+ * message, and hashing deliberately takes milliseconds.
+ */
 public final class PasswordCheck {
     private static final int PROVED_MAX = 10_000;
     private static final int KEY_BYTES = 32;
 
     private final SecretKeySpec processKey;
-    /** By the stored hash, what tells the password that it was proved to be of. */
+    /** Maps each stored hash to a keyed digest of the password that was verified against it. */
     private final ConcurrentMap<String, byte[]> proved = new ConcurrentHashMap<>();
 
     public PasswordCheck(SecureRandom random) {
@@ -27,7 +30,10 @@ public final class PasswordCheck {
         processKey = new SecretKeySpec(bytes, "HmacSHA256");
     }
 
-    /** In constant time for all passwords of one length. */
+    /**
+     * Returns whether the password matches the key. The comparison takes the same time for all passwords of the same
+     * length.
+     */
     public boolean isOf(String key, String password) {
         return HashedKey.isHashed(key)
                 ? isOfHash(key, password)

@@ -20,11 +20,14 @@ import org.apache.activemq.artemis.utils.SecurityFormatter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What {@code <security-settings>} allow, as in Artemis, and what Artemis itself leaves open. Without such settings everybody may do
- * everything.
+ * Evaluates {@code <security-settings>} as Artemis does, and adds the checks that Artemis omits. Without such settings,
+ * every user has all permissions.
  */
 public final class Permissions {
-    /** Who may send there can have the broker do anything: mirrors and federation. */
+    /**
+     * The prefix of the addresses for mirroring and federation. A client that may send to them can make the broker do
+     * anything.
+     */
     private static final String BETWEEN_BROKERS = "$ACTIVEMQ_ARTEMIS_";
 
     private static final String ADVISORIES = "ActiveMQ.Advisory.";
@@ -35,24 +38,28 @@ public final class Permissions {
     private final Supplier<ActiveMQServer> server;
     private final TemporaryQueues temporaryQueues;
 
-    /** @param server asked when somebody wants to do something */
+    /**
+     * Creates the permissions for a configuration.
+     *
+     * @param server supplies the server when an operation is checked
+     */
     public Permissions(Configuration configuration, Supplier<ActiveMQServer> server) {
         this.areSet = areSetIn(configuration);
         this.server = server;
         this.temporaryQueues = new TemporaryQueues(server);
     }
 
-    /** Whether roles mean anything by this configuration. */
+    /** Returns whether the configuration defines security settings, without which roles have no effect. */
     public static boolean areSetIn(Configuration configuration) {
         return !configuration.getSecurityRoles().isEmpty()
                 || !configuration.getSecuritySettingPlugins().isEmpty();
     }
 
     /**
-     * Whether the credential may do this.
+     * Returns whether the credential may perform the operation.
      *
-     * @param granted what the setting for this address grants
-     * @param queue the queue at this address that the operation is about, if any
+     * @param granted the roles that the security setting for this address defines
+     * @param queue the queue on this address that the operation applies to, if any
      */
     boolean allow(
             Credential credential, Set<Role> granted, CheckType permission, String address, @Nullable String queue) {
@@ -62,7 +69,10 @@ public final class Permissions {
                                 && temporaryQueues.exempt(credential, permission, address, queue)));
     }
 
-    /** Whether no role of the credential allows this, but the exemption for temporary queues does. */
+    /**
+     * Returns whether the operation is allowed only by the exemption for temporary queues and not by any role of the
+     * credential.
+     */
     boolean isOnlyExempt(Credential credential, CheckType permission, String address) {
         return areSet
                 && temporaryQueues.exempt(credential, permission, address, null)
@@ -83,7 +93,7 @@ public final class Permissions {
         return isGranted(credential, granted, permission) && allowsAllOf(credential, permission, address);
     }
 
-    /** As {@link #allow}, with the setting for this address looked up. */
+    /** Works like {@link #allow}, but looks up the security setting for the address. */
     boolean allow(Credential credential, CheckType permission, SimpleString address) {
         return !areSet
                 ? reaches(credential, address.toString())
@@ -99,7 +109,10 @@ public final class Permissions {
         return owners;
     }
 
-    /** Whether the address exists for this credential at all, whatever its roles: that of its tenant, and every one for an operator. */
+    /**
+     * Returns whether the address is visible to the credential at all, regardless of its roles. A credential sees the
+     * addresses of its own tenant, and an operator sees all addresses.
+     */
     boolean reaches(Credential credential, String address) {
         if (!credential.tenant().isDefault()) {
             return owners.of(address).equals(credential.tenant());
@@ -117,7 +130,8 @@ public final class Permissions {
         var wildcards = configuration.getWildcardConfiguration();
         var notifications = configuration.getManagementNotificationAddress().toString();
         if (!wildcards.isWild(address)) {
-            // without those of temporary destinations no client of ActiveMQ Classic connects
+            // The advisories for temporary destinations are exempt, because ActiveMQ Classic clients cannot connect
+            // without them.
             return address.equals(notifications)
                     || (address.startsWith(ADVISORIES) && !address.startsWith(ADVISORIES + "Temp"));
         }
@@ -139,7 +153,10 @@ public final class Permissions {
         return false;
     }
 
-    /** Artemis takes {@code #} for an address like any other, and so would let its consumer read what is for few. */
+    /**
+     * Returns whether the credential may read from every address that a wildcard address matches. Artemis treats
+     * {@code #} like any other address and would let its consumers read restricted addresses.
+     */
     private boolean allowsAllOf(Credential credential, CheckType permission, String address) {
         if (!READS.contains(permission)) {
             return true;
@@ -162,7 +179,10 @@ public final class Permissions {
                 .allMatch(setting -> isGranted(credential, setting.getValue(), permission));
     }
 
-    /** Who may read: by broker.xml, and by the settings that a manager has made or that were imported, which win. */
+    /**
+     * Returns the roles for each address match, for checking read access. Stored settings, which an administrator
+     * created or which were imported, override those in broker.xml.
+     */
     private Map<String, Set<Role>> settings() {
         var settings = new HashMap<>(server.get().getConfiguration().getSecurityRoles());
         try {
@@ -178,7 +198,7 @@ public final class Permissions {
         return settings;
     }
 
-    /** As broker.xml calls it: {@code createDurableQueue}. */
+    /** Returns the name of the permission in broker.xml, such as {@code createDurableQueue}. */
     static String name(CheckType permission) {
         var words = permission.name().split("_", -1);
         return words[0].toLowerCase(Locale.ROOT)

@@ -4,13 +4,13 @@ package io.quorummq.core.artemis.security;
 import org.apache.activemq.artemis.spi.core.security.scram.UserData;
 
 /**
- * The server's half of one user's SCRAM exchange.
+ * The server-side secret for one user's SCRAM exchange.
  *
- * @param key that the half fits
- * @param data salt, iterations and keys that the exchange is calculated with
+ * @param key the credential key from which the secret was derived
+ * @param data the salt, iteration count and keys used in the exchange
  */
 record ScramSecret(String key, UserData data) {
-    /** Never the key. */
+    /** Returns a constant so that the key is never exposed. */
     @Override
     public String toString() {
         return "ScramSecret";

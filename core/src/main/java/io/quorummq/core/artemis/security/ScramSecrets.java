@@ -19,11 +19,13 @@ import org.apache.activemq.artemis.spi.core.security.scram.ScramUtils;
 import org.apache.activemq.artemis.spi.core.security.scram.UserData;
 
 /**
- * What the server side of SCRAM-SHA-256 knows of each credential, derived from the stored key on its first login.
+ * Caches the server-side SCRAM-SHA-256 secrets of each credential, which are derived from the stored key at the first
+ * login.
  *
- * <p>Deriving costs milliseconds by intent, so the outcome is kept while the credential exists unchanged. Salts are
- * stable for the life of the process. An unknown user gets a salt as well, and data that no password fits, so that the
- * exchange does not tell who exists; that costs nothing, so that unknown users cannot keep the server busy.
+ * <p>Derivation deliberately takes milliseconds, so the result is cached for as long as the credential is unchanged.
+ * Salts are stable for the life of the process. An unknown user also gets a salt, along with data that matches no
+ * password, so that the exchange does not reveal which users exist. That data is cheap to compute, so unknown users
+ * cannot keep the server busy.
  */
 final class ScramSecrets {
     private static final int ITERATIONS = 4096;
@@ -42,7 +44,10 @@ final class ScramSecrets {
         return credentials;
     }
 
-    /** What to answer this user's login with, for each key that can answer, with the same salt; none for an unknown user. */
+    /**
+     * Returns one secret for each of the user's keys that is usable for SCRAM, all with the same salt. Returns an empty
+     * list for an unknown user.
+     */
     List<ScramSecret> of(String user) {
         var credential = credentials.find(user);
         if (credential.isEmpty()) {
@@ -74,7 +79,7 @@ final class ScramSecrets {
         }
     }
 
-    /** A half that fits no key. */
+    /** Returns decoy SCRAM data that matches no key. */
     UserData ofNobody(String user) {
         var base64 = Base64.getEncoder();
         return new UserData(

@@ -13,11 +13,12 @@ import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Artemis' security for one session, with a short way for each message of a sender who may send: Artemis would hash the password for
- * it, as the key of a cache that is off. Nothing is remembered, so a changed credential or setting counts at once.
+ * Wraps Artemis' security store for one session and adds a fast path for each message of an authorized producer.
+ * Artemis would hash the password for every message, to compute the key of a cache that is disabled. Nothing is cached
+ * here, so a changed credential or setting takes effect immediately.
  */
 public final class SessionSecurity implements SecurityStore {
-    /** Artemis' metrics and management read its own count. */
+    /** Artemis' own counter, which its metrics and management API read. */
     private static final VarHandle SUCCESSES =
             PrivateField.of(SecurityStoreImpl.class, "authorizationSuccessCount", long.class);
 

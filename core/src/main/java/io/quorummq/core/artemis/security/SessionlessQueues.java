@@ -7,7 +7,10 @@ import org.apache.activemq.artemis.core.protocol.core.impl.ChannelImpl;
 import org.apache.activemq.artemis.core.protocol.core.impl.PacketImpl;
 import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 
-/** Drops the core packet by which Artemis lets anybody make a queue, without a session and so without a login. No client sends it. */
+/**
+ * Drops the Core packet with which Artemis lets anyone create a queue without a session, and therefore without logging
+ * in. No client library sends this packet.
+ */
 public final class SessionlessQueues implements Interceptor {
     @Override
     public boolean intercept(Packet packet, RemotingConnection connection) {

@@ -13,9 +13,10 @@ import org.apache.activemq.artemis.utils.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The exemption that lets clients use temporary queues without a permission: a reply queue has a name that no security setting can
- * anticipate. Artemis does not say whether a queue is temporary when it asks for the permission to create it, so the exemption goes
- * by the form of the address, and {@link CreationRules} rejects what is not temporary.
+ * Implements the exemption that lets clients use temporary queues without a permission, because no security setting can
+ * anticipate the name of a reply queue. Artemis does not say whether a queue is temporary when it checks the permission
+ * to create it, so the exemption is based on the form of the address, and {@link CreationRules} rejects queues that are
+ * not temporary.
  */
 final class TemporaryQueues {
     private static final Set<CheckType> EXEMPT = Set.of(
@@ -27,7 +28,10 @@ final class TemporaryQueues {
             CheckType.CONSUME,
             CheckType.BROWSE);
 
-    /** An OpenWire connection id and a counter. The id begins with {@code ID:} and a host name, or with a prefix that the client sets. */
+    /**
+     * Matches an OpenWire connection ID followed by a counter. The ID begins with {@code ID:} and a host name, or with
+     * a prefix that the client sets.
+     */
     private static final Pattern OPENWIRE =
             Pattern.compile(".{0,300}-\\d{1,19}-\\d{1,19}-\\d{1,19}:\\d{1,19}:\\d{1,19}");
 
@@ -37,7 +41,11 @@ final class TemporaryQueues {
         this.server = server;
     }
 
-    /** @param queue the queue at this address that the operation is about, if any */
+    /**
+     * Returns whether the exemption allows the operation.
+     *
+     * @param queue the queue on this address that the operation applies to, if any
+     */
     boolean exempt(Credential credential, CheckType permission, String address, @Nullable String queue) {
         if (!EXEMPT.contains(permission) || !isGenerated(address)) {
             return false;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** Lets Artemis ask QuorumMQ's credentials whenever a JMS, AMQP, STOMP or MQTT client logs in. */
+/** Authenticates and authorizes JMS, AMQP, STOMP and MQTT clients of Artemis against QuorumMQ's credentials. */
 @NullMarked
 package io.quorummq.core.artemis.security;
 

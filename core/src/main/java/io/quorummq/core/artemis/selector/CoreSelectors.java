@@ -7,7 +7,7 @@ import org.apache.activemq.artemis.core.protocol.core.Packet;
 import org.apache.activemq.artemis.core.protocol.core.impl.wireformat.SessionCreateConsumerMessage;
 import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 
-/** Rewrites the selectors of core consumers before they are parsed. */
+/** Rewrites the selectors of Core consumers before they are parsed. */
 public final class CoreSelectors implements Interceptor {
     @Override
     public boolean intercept(Packet packet, RemotingConnection connection) {

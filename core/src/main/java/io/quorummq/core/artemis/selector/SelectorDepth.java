@@ -18,13 +18,16 @@ import org.jspecify.annotations.Nullable;
  * could otherwise fail every send to its topic, or fail to load on the next leader.
  */
 public final class SelectorDepth implements ActiveMQServerConsumerPlugin, ActiveMQServerQueuePlugin {
-    /** How many parentheses and operators may apply to one operand. A series of AND or of OR is one level. */
+    /**
+     * The maximum number of parentheses and operators that may apply to one operand. A chain of AND or OR operators
+     * counts as one level.
+     */
     public static final int LEVELS_MAX = 200;
 
     private static final Pattern TOKEN =
             Pattern.compile("'[^']*+'|\"[^\"]*+\"|\\p{javaJavaIdentifierPart}++|<>|[<>]=|\\S");
 
-    /** An open parenthesis, or the selector itself. */
+    /** Tracks the depth within an open parenthesis or within the selector as a whole. */
     private static final class Group {
         private int operators;
         private int deepestOperand;
@@ -64,7 +67,9 @@ public final class SelectorDepth implements ActiveMQServerConsumerPlugin, Active
         }
     }
 
-    /** Whether the selector has more than {@link #LEVELS_MAX} levels. It need not be valid. */
+    /**
+     * Returns whether the selector has more than {@link #LEVELS_MAX} levels. The selector does not have to be valid.
+     */
     public static boolean isTooDeep(String selector) {
         var enclosing = new ArrayDeque<Group>();
         var group = new Group();

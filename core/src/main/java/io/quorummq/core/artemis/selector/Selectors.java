@@ -9,33 +9,48 @@ import org.apache.activemq.artemis.api.core.SimpleString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * JMS allows every Java identifier as a name; Artemis' parser takes those of ASCII alone, and any other only between double
- * quotes.
+ * Rewrites JMS selectors for Artemis' parser. JMS allows any Java identifier as a property name, but Artemis accepts
+ * non-ASCII names only in double quotes.
  */
 public final class Selectors {
     private static final Pattern ASCII = Pattern.compile("\\p{ASCII}*");
-    /** Texts and quoted names are skipped; one with a doubled quote counts as two. */
+    /**
+     * Matches identifiers, as well as string literals and quoted names so that they are skipped. A literal with a
+     * doubled quote matches as two.
+     */
     private static final Pattern TOKEN =
             Pattern.compile("'[^']*+'|\"[^\"]*+\"|\\p{javaJavaIdentifierStart}\\p{javaJavaIdentifierPart}*");
 
     private static final Pattern QUOTED_NAME =
             Pattern.compile("'[^']*+'|\"(\\p{javaJavaIdentifierStart}\\p{javaJavaIdentifierPart}*)\"");
-    /** What Artemis reads as "nothing special", to tell a queue's filter that was quoted here from one that came so. */
+    /**
+     * A prefix that has no effect in Artemis. It distinguishes a queue filter that was quoted here from one that the
+     * client sent with quotes.
+     */
     private static final String MARK = "no_hyphenated_props:";
 
-    /** Comparisons with the delivery mode, by its name in JMS or in Artemis; other texts are passed over. */
+    /**
+     * Matches comparisons of the delivery mode, by its JMS or Artemis name. Other string literals are matched only to
+     * be skipped.
+     */
     private static final Pattern MODE = Pattern.compile(
             "\\b(?:JMSDeliveryMode|AMQDurable)\\s*(=|<>)\\s*'(NON_)?(?:PERSISTENT|DURABLE)'" + "|'[^']*+'");
 
     private Selectors() {}
 
-    /** The selector of a consumer: with names that Artemis takes, and the delivery mode that the sender chose. */
+    /**
+     * Rewrites a consumer's selector so that Artemis accepts its names and so that it tests the delivery mode that the
+     * producer chose.
+     */
     public static String ofConsumer(String selector) {
         return MODE.matcher(quoted(selector))
                 .replaceAll(token -> Matcher.quoteReplacement(token.group(1) == null ? token.group() : mode(token)));
     }
 
-    /** What was sent as non-persistent is durable to the engine, and has a mark. */
+    /**
+     * Rewrites a delivery mode comparison. The engine stores a non-persistent message as durable and marks it with a
+     * property.
+     */
     private static String mode(MatchResult token) {
         var isNonPersistent = token.group(1).equals("=") == (token.group(2) != null);
         return isNonPersistent
@@ -43,7 +58,7 @@ public final class Selectors {
                 : "(" + DeliveryModes.NON_PERSISTENT + " IS NULL AND AMQDurable = 'DURABLE')";
     }
 
-    /** The same selector with names that Artemis takes. */
+    /** Returns the selector with its non-ASCII names quoted. */
     public static String quoted(String selector) {
         if (ASCII.matcher(selector).matches()) {
             return selector;
@@ -58,7 +73,7 @@ public final class Selectors {
                 && !ASCII.matcher(token.group()).matches();
     }
 
-    /** The filter of a queue as it is stored; {@link #asSent} undoes it. */
+    /** Converts a queue filter to its stored form. {@link #asSent} reverses the conversion. */
     public static @Nullable SimpleString stored(@Nullable SimpleString filter) {
         if (filter == null) {
             return null;
@@ -67,7 +82,10 @@ public final class Selectors {
         return quoted.contentEquals(filter) ? filter : SimpleString.of(MARK + quoted);
     }
 
-    /** What the client sent: a core client makes a durable subscription anew whose filter is not the one that it knows. */
+    /**
+     * Returns the filter as the client sent it. A Core client re-creates a durable subscription whose filter differs
+     * from the one it expects.
+     */
     public static @Nullable SimpleString asSent(@Nullable SimpleString stored) {
         if (stored == null || !stored.toString().startsWith(MARK)) {
             return stored;

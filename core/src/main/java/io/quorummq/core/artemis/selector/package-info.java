@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** Selectors as JMS allows them, written so that Artemis' parser takes them. */
+/** Adapts JMS selectors so that Artemis' parser accepts them. */
 @NullMarked
 package io.quorummq.core.artemis.selector;
 

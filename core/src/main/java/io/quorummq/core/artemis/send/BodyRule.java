@@ -7,14 +7,17 @@ import io.quorummq.core.queue.SendRules;
 import java.nio.charset.StandardCharsets;
 import org.apache.activemq.artemis.api.core.Message;
 
-/** How large the body of a message may be that JMS and AMQP send to a queue of CMQ's. */
+/** Enforces the maximum body size for JMS and AMQP messages that are sent to a CMQ queue. */
 public final class BodyRule {
-    /** What a large message may hold beside its body and still be looked at closely. */
+    /**
+     * The allowance for headers and properties. A large message that exceeds the size limit by more than this is
+     * rejected without reading its body.
+     */
     private static final long PROPERTY_BYTES = 64 << 10;
 
     private BodyRule() {}
 
-    /** Refuses with 4400/10230 what is larger than the queue allows. */
+    /** Rejects a message that is larger than the queue allows with error 4400/10230. */
     public static void check(SendRules rules, Message message) {
         if (rules.limitsSize()
                 && Math.max(message.getWholeMessageSize(), BodySize.of(message)) > rules.maxMessageBytes()) {
@@ -23,8 +26,9 @@ public final class BodyRule {
     }
 
     /**
-     * The body counts, as over HTTP. A large one is a file, which is read only where its bytes do not tell: UTF-16 of a
-     * core text message takes up to twice its UTF-8.
+     * Returns the size of the body, which is all that counts, as over HTTP. A large body is a file and is read only if
+     * its stored size is inconclusive, since the UTF-16 text of a Core message takes up to twice the space of its UTF-8
+     * encoding.
      */
     private static long bodyBytes(Message message, long bytesMax) {
         var unread = BodySize.of(message);

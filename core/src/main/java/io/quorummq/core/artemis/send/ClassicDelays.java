@@ -11,12 +11,12 @@ import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.server.ServerSession;
 
 /**
- * What clients of ActiveMQ Classic ask its scheduler for, by properties. Artemis knows the delay alone, and only as a long; all else
- * it would deliver at once.
+ * Handles the message properties with which ActiveMQ Classic clients request scheduled delivery. Artemis supports only
+ * the delay property, and only as a long; it would deliver all other scheduled messages immediately.
  */
 final class ClassicDelays {
     private static final SimpleString DELAY = SimpleString.of("AMQ_SCHEDULED_DELAY");
-    /** When the message came, by this node's own time. */
+    /** The message's arrival time on this node's local clock. */
     private static final SimpleString ARRIVAL = SimpleString.of("__HDR_BROKER_IN_TIME");
 
     private static final List<SimpleString> REPETITIONS = List.of(
@@ -31,7 +31,7 @@ final class ClassicDelays {
     }
 
     /**
-     * Refuses what would have to be delivered more than once, and obeys a delay that Artemis has left.
+     * Rejects a message that requests repeated delivery, and applies a delay that Artemis has ignored.
      *
      * @return whether the message was changed
      */
@@ -62,13 +62,13 @@ final class ClassicDelays {
         return OpenWire.PROTOCOL.equals(session.getRemotingConnection().getProtocolName());
     }
 
-    /** Artemis has added the delay to this node's own time. */
+    /** Converts the delivery time to the cluster clock, because Artemis added the delay to this node's local time. */
     private boolean countByTheClustersClock(Message message) {
         var due = message.getScheduledDeliveryTime();
         if (due == null || due == 0 || !(message.getObjectProperty(ARRIVAL) instanceof Long arrival)) {
             return false;
         }
-        // below zero if the sum was more than a long holds: then it is refused as too long
+        // A negative value means that the sum overflowed. The delay is then rejected as too long.
         message.setScheduledDeliveryTime(due < 0 ? Long.MAX_VALUE : clock.millis() + due - arrival);
         return true;
     }

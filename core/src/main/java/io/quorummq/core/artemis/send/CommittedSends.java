@@ -20,11 +20,14 @@ import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.core.transaction.TransactionOperationAbstract;
 
 /**
- * Refuses to say that a message is stored whose queue was deleted while it was sent: Artemis puts it into that queue all the same, where
- * nobody finds it. A transaction of JMS or AMQP stores nothing then, in no queue.
+ * Prevents a send from being confirmed if its queue was deleted while the message was being sent. Artemis would still
+ * add the message to the deleted queue, where it is lost. In that case, a JMS or AMQP transaction is rolled back and
+ * stores nothing in any queue.
  */
 public final class CommittedSends implements ActiveMQServerMessagePlugin {
-    /** Where a client's transaction has its {@link Targets}; Artemis counts its own properties from 1. */
+    /**
+     * The index of the transaction property that holds the {@link Targets}. Artemis numbers its own properties from 1.
+     */
     private static final int PROPERTY = 1000;
 
     @Override
@@ -37,7 +40,7 @@ public final class CommittedSends implements ActiveMQServerMessagePlugin {
         }
     }
 
-    /** To be asked before a delayed message is sent to wait elsewhere. */
+    /** Records the target queues of a transactional send. Must run before a delayed message is diverted to a bucket. */
     @Override
     public void beforeMessageRoute(Message message, RoutingContext context, boolean direct, boolean rejectDuplicates) {
         var tx = context.getTransaction();
@@ -49,7 +52,7 @@ public final class CommittedSends implements ActiveMQServerMessagePlugin {
         }
     }
 
-    /** What is no part of a client's transaction is stored by now. */
+    /** Checks the target queues of a send outside a client transaction, whose message is stored by now. */
     @Override
     public void afterMessageRoute(
             Message message, RoutingContext context, boolean direct, boolean rejectDuplicates, RoutingStatus result)
@@ -65,14 +68,17 @@ public final class CommittedSends implements ActiveMQServerMessagePlugin {
         }
     }
 
-    /** To be called after a message was put into the queue. */
+    /** Throws if the queue has been deleted. Must be called after the message was added to the queue. */
     public static void requireOpen(Queue queue) throws ActiveMQNonExistentQueueException {
         if (isGone(queue)) {
             throw new ActiveMQNonExistentQueueException("queue " + queue.getName() + " was deleted");
         }
     }
 
-    /** Not that of a subscriber, or of somebody who has asked and has left: nobody misses the message. */
+    /**
+     * Returns whether the queue was deleted. Subscription queues and temporary reply queues are excluded, because no
+     * consumer is left to miss the message.
+     */
     private static boolean isGone(Queue queue) {
         return queue instanceof GateQueue gate
                 && gate.isClosed()
@@ -80,7 +86,7 @@ public final class CommittedSends implements ActiveMQServerMessagePlugin {
                 && gate.getRoutingType() == RoutingType.ANYCAST;
     }
 
-    /** The queues that a transaction has sent to, each with the number of its first delayed message. */
+    /** The queues that a transaction has sent to, each with the ID of its first delayed message. */
     private static final class Targets extends TransactionOperationAbstract {
         private static final long NONE = Long.MAX_VALUE;
 
@@ -103,7 +109,10 @@ public final class CommittedSends implements ActiveMQServerMessagePlugin {
             check(tx);
         }
 
-        /** Not once it is prepared: then the commit counts as of that time, and the queue was deleted with the messages. */
+        /**
+         * Checks the queues unless the transaction is prepared. A prepared transaction counts as committed at the time
+         * of the prepare, so its messages were deleted along with the queue.
+         */
         @Override
         public void beforeCommit(Transaction tx) throws Exception {
             if (tx.getState() != Transaction.State.PREPARED) {
@@ -116,7 +125,7 @@ public final class CommittedSends implements ActiveMQServerMessagePlugin {
                 if (isGone(queue)) {
                     refuse(tx, "queue " + queue.getName() + " was deleted");
                 }
-                // a cleared queue drops delayed messages by their numbers
+                // A cleared queue discards delayed messages based on their IDs.
                 if (queue instanceof GateQueue gate
                         && delayed.getOrDefault(queue.getID(), NONE)
                                 < gate.clearing().clearedBelow()) {

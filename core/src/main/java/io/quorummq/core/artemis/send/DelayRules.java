@@ -13,9 +13,10 @@ import org.apache.qpid.proton.amqp.UnsignedLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a sender may ask for as a delay, by core's {@code _AMQ_SCHED_DELIVERY}, which JMS' {@code setDeliveryDelay} becomes, or
- * by AMQP's annotations {@code x-opt-delivery-time} and {@code x-opt-delivery-delay}. What cannot be obeyed is refused: to deliver
- * it at once would be wrong. Only a time that has passed means "now".
+ * Validates the delivery delay that a producer requests, either with the Core property {@code _AMQ_SCHED_DELIVERY},
+ * which JMS' {@code setDeliveryDelay} sets, or with the AMQP annotations {@code x-opt-delivery-time} and
+ * {@code x-opt-delivery-delay}. A delay that cannot be honored is rejected, because delivering the message immediately
+ * would be wrong. Only a time in the past means "now".
  */
 final class DelayRules {
     private static final SimpleString TIME = SimpleString.of("x-opt-delivery-time");
@@ -30,7 +31,8 @@ final class DelayRules {
     }
 
     /**
-     * Refuses a time that cannot be obeyed, and makes a delay a time: it would begin again whenever the message is decoded anew.
+     * Rejects a delivery time that cannot be honored, and converts a relative delay to an absolute time. The delay
+     * would otherwise restart whenever the message is decoded again.
      *
      * @return whether the message was changed
      */
@@ -39,7 +41,8 @@ final class DelayRules {
     }
 
     /**
-     * Has a time by its sender's clock be as far away by one that was put forward.
+     * Shifts a delivery time from the producer's clock so that it is equally far in the future on a clock that has been
+     * advanced by the offset.
      *
      * @return whether the message was changed
      */
@@ -103,7 +106,7 @@ final class DelayRules {
         throw new BadDelay(name, String.valueOf(value), "a whole number of milliseconds");
     }
 
-    /** Names what was asked for, and what may be. */
+    /** Reports an invalid delay, with the requested value and the allowed values. */
     static final class BadDelay extends ActiveMQException {
         private static final long serialVersionUID = 1L;
 
@@ -111,7 +114,7 @@ final class DelayRules {
             super(name + " is " + value + "; allowed: " + allowed, ActiveMQExceptionType.GENERIC_EXCEPTION);
         }
 
-        /** Artemis logs it; where it was thrown would tell the operator nothing. */
+        /** Omits the stack trace. Artemis logs this exception, and the trace would not help an operator. */
         @Override
         public synchronized Throwable fillInStackTrace() {
             return this;

@@ -8,11 +8,14 @@ import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.core.persistence.StorageManager.LargeMessageExtension;
 import org.apache.activemq.artemis.core.server.LargeServerMessage;
 
-/** What has a message outlive its node though its sender did not ask for it, as AMQP's by default. */
+/**
+ * Makes a message durable even though its producer did not request it, as is the default in AMQP, so that it survives
+ * the loss of a node.
+ */
 public final class DurableForm {
     private DurableForm() {}
 
-    /** Has the engine store the message, whose receivers see it as it was sent. */
+    /** Makes the engine store the message. Consumers still see the delivery mode with which it was sent. */
     public static void give(Message message) throws ActiveMQException {
         if (message instanceof LargeServerMessage large) {
             keepFile(large);
@@ -20,7 +23,10 @@ public final class DurableForm {
         DeliveryModes.makeDurable(message);
     }
 
-    /** The body of a non-durable large message lies in a file whose name marks it for deletion at the next start. */
+    /**
+     * Renames the body file of a non-durable large message, whose name would otherwise mark it for deletion at the next
+     * start.
+     */
     private static void keepFile(LargeServerMessage large) throws ActiveMQException {
         try {
             large.getAppendFile().renameTo(large.getMessageID() + LargeMessageExtension.DURABLE.getExtension());

@@ -18,9 +18,10 @@ import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerFederationPl
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerMessagePlugin;
 
 /**
- * Has a message that federation fetches from another broker acknowledged there once it is stored here. Artemis acknowledges it at once;
- * and it stores it from a thread that all engines of a process share, in the context of the first of them that used it: when that
- * one is gone, the message comes to nobody.
+ * Ensures that a message that federation fetches from another broker is acknowledged there only after it is stored
+ * here. Artemis acknowledges it immediately. Artemis also stores it on a thread that all engines of a process share, in
+ * the operation context of the first engine that used the thread; once that engine has stopped, the message is never
+ * delivered.
  */
 public final class FederatedMessages implements ActiveMQServerFederationPlugin, ActiveMQServerMessagePlugin {
     private static final int STORE_SECONDS_MAX = 30;
@@ -38,7 +39,7 @@ public final class FederatedMessages implements ActiveMQServerFederationPlugin, 
         storing.put(Thread.currentThread(), new Operation(server));
     }
 
-    /** What is thrown here leaves the message at the other broker. */
+    /** Waits until a federated message is durable. An exception thrown here leaves the message on the other broker. */
     @Override
     public void afterMessageRoute(
             Message message, RoutingContext context, boolean direct, boolean rejectDuplicates, RoutingStatus result)

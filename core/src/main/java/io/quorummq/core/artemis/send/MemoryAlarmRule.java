@@ -30,8 +30,8 @@ public final class MemoryAlarmRule {
     }
 
     /**
-     * Throttles the connection of a producer, or rejects its message. A producer that would not learn of a rejection stays throttled,
-     * so that no message is lost silently.
+     * Throttles the connection of a producer, or rejects its message. A producer that would not be notified of a
+     * rejection stays throttled, so that no message is lost silently.
      */
     void check(ServerSession session, Message message, boolean isTransacted) throws Refusal {
         if (!alarm.isRaised()) {
@@ -43,7 +43,7 @@ public final class MemoryAlarmRule {
         IncomingFlow.throttle(session);
     }
 
-    /** Admits a request of a CMQ caller that sends this many bytes, or rejects it with an error that callers retry. */
+    /** Admits a CMQ request that sends the given number of bytes, or rejects it with an error that callers retry. */
     void admit(LongSupplier bytes) {
         switch (alarm.state()) {
             case CLEAR -> {}

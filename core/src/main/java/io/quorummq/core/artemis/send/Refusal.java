@@ -4,7 +4,10 @@ package io.quorummq.core.artemis.send;
 import org.apache.activemq.artemis.api.core.ActiveMQException;
 import org.apache.activemq.artemis.api.core.ActiveMQExceptionType;
 
-/** Mostly an address that is full, to both protocols. Artemis logs it; where it was thrown would tell the operator nothing. */
+/**
+ * Signals that a send was rejected. In most cases, both Core and AMQP clients see it as a full address. It has no stack
+ * trace, because Artemis logs it and the trace would not help an operator.
+ */
 public final class Refusal extends ActiveMQException {
     private static final long serialVersionUID = 1L;
 

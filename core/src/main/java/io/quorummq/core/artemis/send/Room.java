@@ -14,7 +14,10 @@ import org.apache.activemq.artemis.core.paging.PagingStore;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.settings.impl.AddressFullMessagePolicy;
 
-/** Whether there is room for messages of CMQ callers, who do not wait until there is. */
+/**
+ * Checks whether the broker has capacity for the messages of CMQ callers, whose requests are rejected rather than
+ * blocked when it has none.
+ */
 public final class Room {
     private final ActiveMQServer server;
     private final SendLimits limits;
@@ -24,7 +27,7 @@ public final class Room {
         this.limits = limits;
     }
 
-    /** Refuses to add so many messages to a queue that has these rules. */
+    /** Throws if the queue cannot accept the given number of messages under its rules. */
     public void check(GateQueue queue, SendRules rules, int messages, boolean areDelayed) {
         refuseWhenDiskIsFull();
         refuseWhereSendersWait(queue.getPagingStore());
@@ -37,7 +40,10 @@ public final class Room {
         }
     }
 
-    /** Counts a send against the rates of its queue, which may refuse it, and its bytes against its tenant's. */
+    /**
+     * Counts a send against the queue's rate limits, which may reject it, and counts its bytes against the tenant's
+     * rate limit.
+     */
     public void admit(GateQueue queue, List<NewMessage> messages) {
         LongSupplier bytes = () -> messages.stream().mapToLong(NewMessage::size).sum();
         checkMemoryAlarm(bytes);
@@ -46,12 +52,15 @@ public final class Room {
         queue.rules().tenant().rate().sent(bytes);
     }
 
-    /** Rejects a request that sends this many bytes if the memory alarm requires it. */
+    /** Rejects a request that sends the given number of bytes if the memory alarm requires it. */
     public void checkMemoryAlarm(LongSupplier bytes) {
         limits.alarm().admit(bytes);
     }
 
-    /** Where JMS and AMQP senders are held back until there is room; a request of HTTP would block its client. */
+    /**
+     * Rejects the send if the address is blocking JMS and AMQP producers until space is available. Waiting would block
+     * the HTTP client.
+     */
     public static void refuseWhereSendersWait(PagingStore pages) {
         if (pages.isBlockedViaManagement()) {
             throw CmqError.TOO_MANY_MESSAGES.naming("address " + pages.getAddress() + " is blocked");

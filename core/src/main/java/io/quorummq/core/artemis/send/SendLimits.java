@@ -5,13 +5,13 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * What bounds senders of every protocol.
+ * The limits that apply to producers of every protocol.
  *
- * @param delayedMessagesMax most messages of one queue that wait for their time
- * @param delayedBytesMax most bytes of memory that delayed messages of all queues together may take
- * @param delayMax the longest delay of a message
- * @param asSent addresses, or beginnings of addresses that end with {@code *}, whose messages are stored durably only if
- *     their sender asks for it, as in Artemis
+ * @param delayedMessagesMax the maximum number of delayed messages in one queue
+ * @param delayedBytesMax the maximum memory, in bytes, for the delayed messages of all queues together
+ * @param delayMax the maximum delay of a message
+ * @param asSent the addresses, or address prefixes ending in {@code *}, whose messages are stored durably only if
+ *     the producer requests it, as in Artemis
  * @param alarm throttles and rejects producers while the heap is nearly full
  */
 public record SendLimits(
@@ -20,7 +20,7 @@ public record SendLimits(
         asSent = List.copyOf(asSent);
     }
 
-    /** Whether messages to this address are stored durably only if their sender asks for it. */
+    /** Returns whether messages to this address are stored durably only if the producer requests it. */
     public boolean storesAsSent(String address) {
         return asSent.stream()
                 .anyMatch(pattern -> pattern.endsWith("*")

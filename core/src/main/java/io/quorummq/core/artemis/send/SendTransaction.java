@@ -10,8 +10,8 @@ import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The transaction that Artemis passes along with a send. In a session that is not transacted, it holds only the acknowledgements of
- * the session's consumers, and the send is not part of it.
+ * Helper methods for the transaction that Artemis passes along with a send. In a session that is not transacted, that
+ * transaction holds only the acknowledgements of the session's consumers, and the send is not part of it.
  */
 public final class SendTransaction {
     private static final VarHandle AUTO_COMMIT_SENDS =
@@ -19,12 +19,15 @@ public final class SendTransaction {
 
     private SendTransaction() {}
 
-    /** Whether the send is part of the transaction. */
+    /** Returns whether the send is part of the transaction. */
     static boolean includesSend(ServerSession session, @Nullable Transaction tx) {
         return tx != null && !(session instanceof ServerSessionImpl known && (boolean) AUTO_COMMIT_SENDS.get(known));
     }
 
-    /** Makes the commit report a rejected send, because core clients do not wait for the response to a send in a transaction. */
+    /**
+     * Makes the commit report a rejected send, because Core clients do not wait for the response to a send in a
+     * transaction.
+     */
     public static void fail(ServerSession session, @Nullable Transaction tx, ActiveMQException rejection) {
         if (tx != null && includesSend(session, tx)) {
             tx.markAsRollbackOnly(rejection);

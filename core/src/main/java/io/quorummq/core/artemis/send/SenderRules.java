@@ -29,9 +29,9 @@ import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.utils.CompositeAddress;
 
 /**
- * What binds senders of JMS, AMQP and every other protocol of Artemis. A refusal is thrown before the message is looked
- * up in the duplicate cache or routed, so that nothing is left half done; AMQP senders see it as {@code rejected} with
- * {@code amqp:resource-limit-exceeded}, JMS senders as an exception.
+ * Enforces the rules for producers that use JMS, AMQP or any other Artemis protocol. A message is rejected before it is
+ * checked against the duplicate cache or routed, so a rejection leaves no partial state. AMQP producers see the outcome
+ * {@code rejected} with {@code amqp:resource-limit-exceeded}, and JMS producers get an exception.
  */
 public final class SenderRules implements ActiveMQServerMessagePlugin {
     private final ActiveMQServer server;
@@ -42,7 +42,11 @@ public final class SenderRules implements ActiveMQServerMessagePlugin {
     private final ClassicDelays classicDelays;
     private final QueueLookup lookup;
 
-    /** @param hidden what all queues together keep back in memory */
+    /**
+     * Creates the plugin.
+     *
+     * @param hidden the totals of the hidden messages that all queues hold in memory
+     */
     public SenderRules(
             ActiveMQServer server, GateQueues queues, SendLimits limits, HiddenTotals hidden, InstantSource clock) {
         this.server = server;
@@ -70,7 +74,7 @@ public final class SenderRules implements ActiveMQServerMessagePlugin {
         } catch (ActiveMQException refusal) {
             SendTransaction.fail(session, tx, refusal);
             if ("STOMP".equals(session.getRemotingConnection().getProtocolName())) {
-                // Artemis' ERROR frame shows the rejected message, but not the reason
+                // Artemis' ERROR frame shows the rejected message, but not the reason.
                 message.putStringProperty("rejected-because", refusal.getMessage());
             }
             throw refusal;
@@ -116,7 +120,7 @@ public final class SenderRules implements ActiveMQServerMessagePlugin {
                 governed = true;
             }
         }
-        // If the clock was put forward, the message would already be old by its sender's timestamp.
+        // If the clock has been advanced, the producer's timestamp would make the message appear old already.
         if (offset > 0 || (!governed && hasNoTimestamp(message))) {
             MessageMapper.stamp(message, clock.millis());
         } else if (!governed && message instanceof ICoreMessage) {
@@ -129,7 +133,10 @@ public final class SenderRules implements ActiveMQServerMessagePlugin {
         }
     }
 
-    /** The age of such a message counts from its arrival. Other messages are spared the extra property. */
+    /**
+     * Returns whether the message has no timestamp. The age of such a message is counted from its arrival; other
+     * messages do not need the extra property.
+     */
     private static boolean hasNoTimestamp(Message message) {
         return message.getTimestamp() <= 0;
     }
@@ -149,7 +156,10 @@ public final class SenderRules implements ActiveMQServerMessagePlugin {
         }
     }
 
-    /** A message that is not stored, or that a subscriber gets from memory alone, waits in memory however long it is delayed. */
+    /**
+     * Rejects a delayed message that would exceed the memory limit. A message that is not stored, or that goes to a
+     * non-durable subscription, waits in memory however long its delay is.
+     */
     private void refuseWhatFillsMemory(Message message, SimpleString address) throws ActiveMQException {
         var due = message.getScheduledDeliveryTime();
         if (due != null
@@ -178,7 +188,10 @@ public final class SenderRules implements ActiveMQServerMessagePlugin {
         MessageMapper.stamp(message, clock.millis());
     }
 
-    /** AMQP's default is non-durable: such a message would be accepted from memory and lost with the node. */
+    /**
+     * Makes a non-durable message to a queue durable. AMQP messages are non-durable by default, so they would be
+     * accepted from memory and lost with the node.
+     */
     private boolean makeDurable(Message message, SimpleString address) throws ActiveMQException {
         if (message.isDurable() || limits.storesAsSent(address.toString())) {
             return false;

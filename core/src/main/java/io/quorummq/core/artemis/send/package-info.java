@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** What binds senders, whatever protocol they speak. */
+/** The rules and limits that apply to producers of every protocol. */
 @NullMarked
 package io.quorummq.core.artemis.send;
 

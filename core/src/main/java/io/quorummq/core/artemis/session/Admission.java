@@ -29,7 +29,7 @@ import org.apache.activemq.artemis.protocol.amqp.broker.ActiveMQProtonRemotingCo
 import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 import org.jspecify.annotations.Nullable;
 
-/** Lets the connections and the messages of JMS and AMQP clients in as far as their tenants and queues have room. */
+/** Admits the connections and messages of JMS and AMQP clients within the limits of their tenants and queues. */
 public final class Admission {
     private static final SimpleString CLASSIC_DELAY = SimpleString.of("AMQ_SCHEDULED_DELAY");
 
@@ -64,7 +64,10 @@ public final class Admission {
         return security;
     }
 
-    /** After each login; a connection counts for the tenant of its first. */
+    /**
+     * Counts the connection against its tenant's limits. Called after each login; a connection belongs to the tenant of
+     * its first login.
+     */
     public void connect(@Nullable String user, RemotingConnection connection) throws ActiveMQException {
         if (user == null || counted.contains(connection.getID())) {
             return;
@@ -93,7 +96,10 @@ public final class Admission {
         }
     }
 
-    /** Of a link to this address, which is null where each message names its own. */
+    /**
+     * Returns the rate limits for a link to the given address. The address is null for an anonymous link, on which each
+     * message names its own.
+     */
     public SendRates ratesOf(RemotingConnection connection, @Nullable SimpleString address) {
         if (address != null) {
             return ratesAt(address);
@@ -129,7 +135,7 @@ public final class Admission {
         return queue == null ? tenants().at(address) : queue.rules().tenant();
     }
 
-    /** Counts a message, or refuses it. */
+    /** Counts a message against the limits of its tenant and queue, or rejects it. */
     void admit(SimpleString address, @Nullable GateQueue queue, Message message) {
         var usage = usageAt(address, queue);
         if (usage.tenant().limit(Quota.DELAYED) != Quota.NONE

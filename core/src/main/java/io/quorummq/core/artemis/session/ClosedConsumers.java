@@ -7,14 +7,14 @@ import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.server.Queue;
 
 /**
- * The durable queues whose consumers a session has just closed.
+ * Remembers the durable queues whose consumers a session has just closed.
  *
- * <p>Up to version 2.55, Artemis' JMS client treats {@code TOPIC::QUEUE} as a private subscription, and deletes the queue right after
- * it has closed the consumer. To unsubscribe or to change a subscription, it always queries the queue before it deletes it. The
- * query is the only difference that the broker sees.
+ * <p>Up to version 2.55, Artemis' JMS client treats {@code TOPIC::QUEUE} as a private subscription and deletes the
+ * queue right after it has closed the consumer. To unsubscribe or to change a subscription, it always queries the queue
+ * before it deletes it. The query is the only difference that the broker can see.
  */
 final class ClosedConsumers {
-    /** More than one only matters if several threads close consumers of the same session at once. */
+    /** More than one entry is needed only if several threads close consumers of the same session at once. */
     private static final int QUEUES_MAX = 16;
 
     private final Deque<SimpleString> queues = new ArrayDeque<>(1);
@@ -33,7 +33,7 @@ final class ClosedConsumers {
         queues.remove(queue);
     }
 
-    /** Whether a JMS client's request to delete this queue is only a part of closing its consumer. */
+    /** Returns whether a JMS client's request to delete this queue is only a side effect of closing its consumer. */
     synchronized boolean explainsDeletionOf(SimpleString queue) {
         return queues.contains(queue);
     }

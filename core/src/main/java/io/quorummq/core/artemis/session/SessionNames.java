@@ -11,13 +11,20 @@ import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.utils.CompositeAddress;
 import org.jspecify.annotations.Nullable;
 
-/** Which addresses exist for a session, and where the queues are that it names. */
+/**
+ * Decides which addresses are visible to a session, and maps the queue names that it uses to the actual names in its
+ * tenant.
+ */
 record SessionNames(
         ActiveMQServer server,
         CredentialSecurityManager security,
         @Nullable String user,
         TenantName tenant) {
-    /** @param address may name a queue too: {@code address::queue} */
+    /**
+     * Returns whether the address is visible to the session.
+     *
+     * @param address an address, or a fully qualified queue name of the form {@code address::queue}
+     */
     boolean reaches(SimpleString address) {
         return !security.owners().areSeveral()
                 || (security.reaches(user, CompositeAddress.extractAddressName(address))
@@ -37,7 +44,10 @@ record SessionNames(
         return Owners.isRandom(bare.toString()) || security.reaches(user, bare);
     }
 
-    /** Clients make the names of subscriptions, which Artemis keeps in one space: a tenant's get its prefix. */
+    /**
+     * Adds the tenant's prefix to a queue name. Clients choose the names of subscriptions, and Artemis keeps them all
+     * in one namespace.
+     */
     SimpleString queue(SimpleString name) {
         if (tenant.isDefault()) {
             return name;
@@ -49,7 +59,10 @@ record SessionNames(
                 : own;
     }
 
-    /** The same whether somebody else has the address or nobody. */
+    /**
+     * Creates the error for a missing address. The error is the same whether the address belongs to another tenant or
+     * does not exist.
+     */
     ActiveMQException missing(SimpleString address) {
         return new ActiveMQAddressDoesNotExistException("there is no address " + address
                 + (tenant.isDefault() ? "" : "; those of this tenant begin with " + tenant.addressOf("")));

@@ -52,8 +52,8 @@ import org.apache.activemq.artemis.utils.CompositeAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A session for which the addresses of other tenants do not exist. Permissions keep it from using them; but Artemis answers questions
- * without asking for one, and refuses differently what is there and what is not.
+ * An Artemis session that hides the addresses of other tenants. Permissions already prevent their use, but Artemis
+ * answers queries without a permission check, and its errors reveal whether an address exists.
  */
 public final class TenantSession extends ServerSessionImpl {
     private final Admission admission;
@@ -65,7 +65,7 @@ public final class TenantSession extends ServerSessionImpl {
     /** Whether this is the session on which an OpenWire connection begins its transactions. False during construction. */
     private final boolean beginsOpenWireTransactions;
 
-    /** As Artemis makes its own. */
+    /** Creates a session with the same arguments that Artemis uses for its own. */
     public TenantSession(
             String name,
             String username,
@@ -165,7 +165,7 @@ public final class TenantSession extends ServerSessionImpl {
         if (getRemotingConnection() instanceof ActiveMQProtonRemotingConnection) {
             return AutoCreateResult.NOT_FOUND;
         }
-        // the others would go on to ask the server itself
+        // The other protocols would go on to query the server directly.
         throw names.missing(queue.getAddress());
     }
 
@@ -216,7 +216,7 @@ public final class TenantSession extends ServerSessionImpl {
         var address = removePrefix(queue.getAddress());
 
         var isNested = admission.security().owners().areSeveral() && CompositeAddress.isFullyQualified(name);
-        // the next leader would not know whose a random address is
+        // The next leader would not know which tenant owns an address with a random name.
         if (isNested
                 || !names.reachesQueue(name)
                 || (!names.tenant().isDefault() && queue.isDurable() && Owners.isRandom(address.toString()))) {
@@ -249,7 +249,8 @@ public final class TenantSession extends ServerSessionImpl {
 
     @Override
     public void deleteQueue(SimpleString name, boolean enforceSecurity) throws Exception {
-        // Artemis deletes a shared MQTT subscription with its last consumer, though other subscribers may be offline
+        // Artemis deletes a shared MQTT subscription with its last consumer, even though other subscribers may be
+        // offline.
         if (remotingConnection instanceof MQTTConnection && admission.mqtt().isSharedSubscription(name)) {
             return;
         }
@@ -323,7 +324,10 @@ public final class TenantSession extends ServerSessionImpl {
         return super.addUniqueMetaData(key, names.tenant().addressOf(data));
     }
 
-    /** Else it could take a client id that another tenant needs. */
+    /**
+     * Adds the tenant's prefix to a client ID in the metadata. The session could otherwise take a client ID that
+     * another tenant needs.
+     */
     @Override
     public void addMetaData(String key, String data) throws Exception {
         checkClientId(key, data);
@@ -341,7 +345,7 @@ public final class TenantSession extends ServerSessionImpl {
         }
     }
 
-    /** A core client that is ahead of a rate gets its credit later. */
+    /** Grants producer credits, with a delay if the Core client is exceeding a rate limit. */
     @Override
     public void requestProducerCredits(SimpleString address, int credits) throws Exception {
         if (!reaches(address)) {
@@ -392,7 +396,10 @@ public final class TenantSession extends ServerSessionImpl {
         });
     }
 
-    /** A core client learns the reason when it commits. An error for each of its messages would only be logged. */
+    /**
+     * Discards a message that was sent in a failed transaction. A Core client learns the reason when it commits,
+     * because an error for each message would only be logged.
+     */
     private RoutingStatus discard(Message message, LimitExceededException reason) throws Exception {
         if (message instanceof LargeServerMessage large) {
             large.deleteFile();
@@ -439,7 +446,10 @@ public final class TenantSession extends ServerSessionImpl {
         return super.send(tx, named, routing, message, direct, sender, noAutoCreateQueue, context);
     }
 
-    /** Core clients do not wait for the answer to a send in a transaction: its commit has to tell them. */
+    /**
+     * Marks the transaction as rollback-only and returns the reason. Core clients do not wait for the response to a
+     * send in a transaction, so the commit has to report the error.
+     */
     private ActiveMQException refused(@Nullable Transaction in, ActiveMQException reason) {
         if (in != null && !autoCommitSends) {
             in.markAsRollbackOnly(reason);
@@ -464,7 +474,10 @@ public final class TenantSession extends ServerSessionImpl {
         });
     }
 
-    /** Sessions that commit their sends at once use a transaction only to batch acknowledgements. */
+    /**
+     * Runs an acknowledgement, within the transaction limits if the session is transacted. Sessions that auto-commit
+     * their sends use a transaction only to batch acknowledgements.
+     */
     private <T> T acknowledging(Callable<T> acknowledgement) throws Exception {
         var current = tx;
         return current == null || autoCommitSends || autoCommitAcks
@@ -494,7 +507,10 @@ public final class TenantSession extends ServerSessionImpl {
         }
     }
 
-    /** For any other error than an XA error, the transaction manager would not know the outcome. */
+    /**
+     * Commits the branch and reports an exceeded limit as an XA rollback. After a non-XA error, the transaction manager
+     * would not know the outcome.
+     */
     @Override
     public synchronized void xaCommit(Xid xid, boolean onePhase) throws Exception {
         try {
@@ -517,14 +533,20 @@ public final class TenantSession extends ServerSessionImpl {
         }
     }
 
-    /** A core client that reattaches does not log in again. */
+    /**
+     * Moves the session to a new connection and applies the limits to it, because a Core client that reattaches does
+     * not log in again.
+     */
     @Override
     public void transferConnection(RemotingConnection connection) {
         super.transferConnection(connection);
         admission.limits().reattach(connection);
     }
 
-    /** A forced close discards the session's pending callbacks. They fail first, because queues may be waiting for them. */
+    /**
+     * Closes the session. A forced close discards the session's pending callbacks, so they are failed first because
+     * queues may be waiting for them.
+     */
     @Override
     public void close(boolean failed, boolean force) {
         if (force && !isClosed()) {

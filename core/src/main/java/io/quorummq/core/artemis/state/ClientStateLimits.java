@@ -13,7 +13,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Installs the limits of this package, and divides their share of the memory budget among them. An eighth is left for MQTT sessions. */
+/**
+ * Installs the limits of this package and divides their share of the memory budget among them. One eighth of the share
+ * is left for MQTT sessions.
+ */
 public final class ClientStateLimits implements EnginePart {
     private static final Logger LOG = LoggerFactory.getLogger(ClientStateLimits.class);
 

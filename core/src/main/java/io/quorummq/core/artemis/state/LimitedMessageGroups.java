@@ -11,21 +11,26 @@ import org.apache.activemq.artemis.core.server.impl.MessageGroups;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Assigns the message groups of one queue to consumers: individually while there is memory, and further groups by a hash of their
- * id. Either way a group stays with its consumer. Guarded by the queue's monitor.
+ * Assigns the message groups of one queue to consumers. Groups are tracked individually while memory is available, and
+ * further groups are assigned by a hash of their ID. In both cases, a group stays with its consumer. Guarded by the
+ * queue's monitor.
  *
- * @param <C> the consumer
+ * @param <C> the consumer type
  */
 final class LimitedMessageGroups<C> implements MessageGroups<C> {
     private static final int BUCKETS = 256;
-    /** A map entry with its slot, and the id without its characters. */
+    /** The estimated size of a map entry, its table slot and the group ID without its characters. */
     private static final int GROUP_BYTES = 96;
 
     private final AtomicLong freeBytes;
     private final MessageGroups<C> hashed = new BucketMessageGroups<>(BUCKETS);
     private Map<SimpleString, C> individual = new HashMap<>();
 
-    /** @param freeBytes shared by all queues */
+    /**
+     * Creates an empty assignment.
+     *
+     * @param freeBytes the remaining memory allowance, which all queues share
+     */
     LimitedMessageGroups(AtomicLong freeBytes) {
         this.freeBytes = freeBytes;
     }
@@ -57,7 +62,9 @@ final class LimitedMessageGroups<C> implements MessageGroups<C> {
         return consumer != null || hashed.size() == 0 ? consumer : hashed.get(group);
     }
 
-    /** A hashed group stays assigned, because other groups may share its bucket. */
+    /**
+     * Removes an individually tracked group. A hashed group stays assigned, because other groups may share its bucket.
+     */
     @Override
     public @Nullable C remove(SimpleString group) {
         var consumer = individual.remove(group);
@@ -83,7 +90,7 @@ final class LimitedMessageGroups<C> implements MessageGroups<C> {
         if (size() == before) {
             return false;
         }
-        individual = new HashMap<>(individual); // a hash table never shrinks
+        individual = new HashMap<>(individual); // Copies the map because a hash table never shrinks.
         return true;
     }
 

@@ -8,12 +8,12 @@ import org.apache.activemq.artemis.core.settings.HierarchicalRepository;
 import org.apache.activemq.artemis.core.settings.impl.HierarchicalObjectRepository;
 
 /**
- * Caches the settings or roles that match an address, and starts over when it is full. Artemis' own cache keeps every name that a
- * client ever asked about, those of deleted temporary queues included.
+ * Caches the settings or roles that match an address, and clears itself when it is full. Artemis' own cache keeps every
+ * name that a client has ever used, including those of deleted temporary queues.
  */
 final class MatchCache<T> extends ConcurrentHashMap<String, T> {
     private static final long serialVersionUID = 1L;
-    /** A map entry and a merged copy of the address settings. */
+    /** The estimated size of a map entry and a merged copy of the address settings. */
     private static final int ENTRY_BYTES = 450;
 
     private final long bytesMax;
@@ -23,7 +23,7 @@ final class MatchCache<T> extends ConcurrentHashMap<String, T> {
         this.bytesMax = bytesMax;
     }
 
-    /** To be called before the server starts. */
+    /** Replaces the repository's cache. Must be called before the server starts. */
     static void install(HierarchicalRepository<?> repository, long bytesMax) {
         PrivateField.replace(HierarchicalObjectRepository.class, "cache", repository, new MatchCache<>(bytesMax));
     }

@@ -13,16 +13,26 @@ import org.apache.activemq.artemis.core.server.impl.SimpleMessageGroups;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerConsumerPlugin;
 import org.jspecify.annotations.Nullable;
 
-/** Gives a queue {@link LimitedMessageGroups} when it gets a consumer. Artemis remembers every group until its consumer closes. */
+/**
+ * Installs {@link LimitedMessageGroups} in a queue when it gets a consumer. Artemis would remember every group until
+ * its consumer closes.
+ */
 final class MessageGroupLimit implements ActiveMQServerConsumerPlugin {
-    /** A client can choose the number of buckets of a queue that it creates, and Artemis allocates them all. */
+    /**
+     * The maximum number of group buckets to accept. A client can choose the number for a queue that it creates, and
+     * Artemis allocates them all.
+     */
     private static final int CONFIGURED_BUCKETS_MAX = 4096;
 
     private static final VarHandle GROUPS = PrivateField.of(QueueImpl.class, "groups", MessageGroups.class);
 
     private final AtomicLong freeBytes;
 
-    /** @param bytesMax for the groups of all queues together */
+    /**
+     * Creates the plugin.
+     *
+     * @param bytesMax the memory limit for the groups of all queues together
+     */
     MessageGroupLimit(long bytesMax) {
         freeBytes = new AtomicLong(bytesMax);
     }

@@ -16,7 +16,12 @@ final class UnusedPagingStores {
     private final ActiveMQServer server;
     private final long bytesMax;
 
-    /** @param bytesMax up to this size the stores are kept, since their addresses may be about to be created */
+    /**
+     * Creates the cleaner.
+     *
+     * @param bytesMax the total size up to which unused stores are kept, since their addresses may be about to be
+     *     created
+     */
     UnusedPagingStores(ActiveMQServer server, long bytesMax) {
         this.server = server;
         this.bytesMax = bytesMax;
@@ -26,17 +31,17 @@ final class UnusedPagingStores {
         var postOffice = server.getPostOffice();
         var paging = server.getPagingManager();
         if (postOffice == null || paging == null) {
-            return; // the engine has stopped
+            return; // The engine has stopped.
         }
         var names = Arrays.stream(paging.getStoreNames())
-                .filter(Objects::nonNull) // left by stores that are removed meanwhile
+                .filter(Objects::nonNull) // Stores that are removed concurrently leave null entries.
                 .filter(name -> server.getAddressInfo(name) == null)
                 .toList();
         if (names.stream().mapToLong(name -> STORE_BYTES + 2L * name.sizeof()).sum() <= bytesMax) {
             return;
         }
         for (var name : names) {
-            synchronized (postOffice) { // addresses and queues are created under this monitor
+            synchronized (postOffice) { // Addresses and queues are created under this monitor.
                 if (isUnused(name)) {
                     paging.deletePageStore(name);
                 }

@@ -33,10 +33,10 @@ final class Acknowledgements {
     private final StompSession session;
     private final LimitEngine limits;
 
-    /** The size of the frame of each unsettled message, by the ids of its consumer and of the message. Artemis adds the entries. */
+    /** The frame size of each unsettled message, keyed by consumer ID and message ID. Artemis adds the entries. */
     private final Map<Pair<Long, Long>, Integer> unsettled;
 
-    @SuppressWarnings("unchecked") // as Artemis declares it
+    @SuppressWarnings("unchecked") // The cast matches Artemis' declaration.
     Acknowledgements(StompConnection connection, StompSession session, LimitEngine limits) {
         this.connection = connection;
         this.session = session;
@@ -44,12 +44,15 @@ final class Acknowledgements {
         this.unsettled = (Map<Pair<Long, Long>, Integer>) UNSETTLED.get(session);
     }
 
-    /** The id by which a client settles a message. */
+    /** Returns the ID with which a client acknowledges the message. */
     static String idOf(ServerConsumer consumer, Message message) {
         return consumer.getID() + "," + message.getMessageID();
     }
 
-    /** Settles the message that the frame names; in the mode {@code client}, also the earlier ones of its subscription. */
+    /**
+     * Settles the message that the frame names. In {@code client} mode, also settles the earlier messages of its
+     * subscription.
+     */
     void settle(StompFrame request, @Nullable Transaction tx) throws Exception {
         var header = MessageFrames.hasAckHeader(connection) ? Stomp.Headers.Ack.ID : Stomp.Headers.Ack.MESSAGE_ID;
         var id = Objects.requireNonNullElse(request.getHeader(header), "");

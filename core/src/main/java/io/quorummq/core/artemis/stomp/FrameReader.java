@@ -11,7 +11,7 @@ import org.apache.activemq.artemis.core.protocol.stomp.StompDecoder;
 import org.apache.activemq.artemis.core.protocol.stomp.StompFrame;
 import org.jspecify.annotations.Nullable;
 
-/** Feeds Artemis' decoder and limits the size of frames, which it assembles on the heap. */
+/** Passes input to Artemis' STOMP decoder and limits the size of frames, which the decoder assembles on the heap. */
 final class FrameReader {
     private static final int SMALL_BUFFER_BYTES = 192 << 10;
     private static final int SPARE_BYTES = 1024;
@@ -54,7 +54,10 @@ final class FrameReader {
         }
     }
 
-    /** A body without a length is text, which is stored with two bytes per character. */
+    /**
+     * Throws if the incomplete frame is too large. A body without a length is text, which is stored with two bytes per
+     * character.
+     */
     private void requireRoom(StompDecoder decoder) {
         if (decoder.data > (decoder.contentLength < 0 ? frameBytesMax / 2 : frameBytesMax)) {
             throw new SizeException("The frame is too large. " + limits());
@@ -85,7 +88,7 @@ final class FrameReader {
                 + " bytes without. To send more, increase the heap of the nodes or use AMQP or the core protocol";
     }
 
-    /** The frame exceeds the limit, or its length is invalid. */
+    /** Thrown when a frame exceeds the size limit or its length is invalid. */
     static final class SizeException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
@@ -94,13 +97,19 @@ final class FrameReader {
         }
     }
 
-    /** Checks each {@code content-length} as the decoder reads it, which is the only moment before it allocates the body. */
+    /**
+     * Checks each {@code content-length} header as the decoder reads it, which is the only opportunity before the
+     * decoder allocates the body.
+     */
     private final class CheckedHeaders extends HashMap<String, String> {
         private static final long serialVersionUID = 1L;
 
         private boolean isComplete;
 
-        /** The decoder of version 1.2 obeys a repeated length, but would not store it. */
+        /**
+         * Hides {@code content-length} during decoding so that a repeated header is checked too. The version 1.2
+         * decoder uses a repeated length but would not store it.
+         */
         @Override
         public boolean containsKey(Object name) {
             return (isComplete || !Stomp.Headers.CONTENT_LENGTH.equals(name)) && super.containsKey(name);

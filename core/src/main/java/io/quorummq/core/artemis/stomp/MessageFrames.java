@@ -23,7 +23,7 @@ import org.apache.activemq.artemis.utils.DataConstants;
 final class MessageFrames {
     private static final String PREFIX = "quorummq-stomp-prefix";
 
-    /** How {@code toString} of a byte array begins, which Artemis would put into a header. */
+    /** The prefix of a byte array's {@code toString} result, which Artemis would put into a header. */
     private static final String BYTE_ARRAY = "[B@";
 
     private final StompConnection connection;
@@ -34,12 +34,16 @@ final class MessageFrames {
         this.destinations = destinations;
     }
 
-    /** The consumer's messages name their destination with this prefix, whichever protocol sent them. */
+    /**
+     * Sets the prefix of the destination header in the consumer's messages, regardless of the protocol that sent them.
+     */
     static void setPrefix(ServerConsumer consumer, String prefix) {
         consumer.addAttachment(PREFIX, prefix);
     }
 
-    /** Whether the client settles a message by its {@code ack} header instead of its {@code message-id}. */
+    /**
+     * Returns whether the client acknowledges a message by its {@code ack} header instead of its {@code message-id}.
+     */
     static boolean hasAckHeader(StompConnection connection) {
         return connection.getVersion().equals(StompVersions.V1_2.toString());
     }
@@ -107,7 +111,10 @@ final class MessageFrames {
         }
     }
 
-    /** Clients of Artemis' core API send text in this form without a message type. */
+    /**
+     * Returns whether the body is a single string. Clients of Artemis' Core API send text in this form without a
+     * message type.
+     */
     private static boolean isOneString(ActiveMQBuffer body) {
         var length = body.readableBytes() - Byte.BYTES - Integer.BYTES;
         return length >= 0

@@ -50,7 +50,10 @@ final class StompClient {
         return frames;
     }
 
-    /** Handles a frame so that its response waits until it and all earlier frames are durable. A failure also fails its transaction. */
+    /**
+     * Handles a frame so that its response is sent only when this frame and all earlier ones are durable. A failure
+     * also fails the frame's transaction.
+     */
     @Nullable
     StompFrame perform(StompFrame request, Supplier<@Nullable StompFrame> handler) {
         var storage = connection.getManager().getServer().getStorageManager();

@@ -12,7 +12,7 @@ import org.apache.activemq.artemis.core.protocol.stomp.StompProtocolManager;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerConnectionPlugin;
 import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 
-/** Gives every STOMP connection a {@link StompFrameHandler} in place of Artemis' own. */
+/** Installs a {@link StompFrameHandler} on every STOMP connection in place of Artemis' own handler. */
 public final class StompConnections implements ActiveMQServerConnectionPlugin {
     /** The acceptor option that enables {@code /queue/} and {@code /topic/}. Artemis' own prefix options apply to all protocols. */
     private static final String PREFIXES_OPTION = "stompPrefixes";
@@ -24,7 +24,7 @@ public final class StompConnections implements ActiveMQServerConnectionPlugin {
     /** The options of each acceptor that has had a STOMP client. */
     private final Map<StompProtocolManager, StompOptions> prepared = new HashMap<>();
 
-    /** See {@link StompOptions} for the parameters. */
+    /** Creates the plugin. See {@link StompOptions} for the parameters. */
     public StompConnections(LimitEngine limits, long frameBytesMax, Predicate<String> storesAsSent) {
         this.limits = limits;
         this.frameBytesMax = frameBytesMax;

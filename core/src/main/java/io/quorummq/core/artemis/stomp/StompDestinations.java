@@ -54,7 +54,8 @@ final class StompDestinations {
                 headers.put(Stomp.Headers.Send.DESTINATION_TYPE, RoutingType.MULTICAST.name());
             }
             if (!options.storesAsSent().test(session.removePrefix(destination).toString())) {
-                // As in JMS. Otherwise, durable subscriptions would lose confirmed messages in a failover.
+                // Messages are persistent by default, as in JMS. Otherwise, durable subscriptions would lose confirmed
+                // messages in a failover.
                 headers.putIfAbsent(Stomp.Headers.Send.PERSISTENT, "true");
             }
         }
@@ -63,7 +64,7 @@ final class StompDestinations {
         }
     }
 
-    /** Whether a SUBSCRIBE frame is for a topic. */
+    /** Returns whether a SUBSCRIBE frame is for a topic. */
     boolean isTopic(StompFrame subscribe) throws ActiveMQStompException {
         var stated = statedType(subscribe, Stomp.Headers.Subscribe.SUBSCRIPTION_TYPE);
         if (stated != null) {
@@ -74,12 +75,12 @@ final class StompDestinations {
         return address == null ? defaultType(destination) == RoutingType.MULTICAST : isTopicOnly(address);
     }
 
-    /** The {@code reply-to} header for a stored reply address. */
+    /** Returns the {@code reply-to} header for a stored reply address. */
     String replyTo(String stored) {
         return options.hasPrefixes() ? translate(stored, FROM_JMS) : stored;
     }
 
-    /** The destination of a frame, with its prefix. */
+    /** Returns the destination of a frame, including its prefix. */
     static SimpleString destinationOf(StompFrame frame) throws ActiveMQStompException {
         var destination = frame.getHeader(Stomp.Headers.Send.DESTINATION);
         if (destination == null) {

@@ -22,7 +22,10 @@ import org.apache.activemq.artemis.core.protocol.stomp.v12.StompFrameHandlerV12;
 import org.apache.activemq.artemis.core.server.ServerConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Handles the frames of one connection. It wraps Artemis' handler for the negotiated version, and is called on the event loop. */
+/**
+ * Handles the frames of one STOMP connection by wrapping Artemis' handler for the negotiated version. It is called on
+ * the event loop.
+ */
 final class StompFrameHandler extends VersionedStompFrameHandler {
     private static final VarHandle HANDLER =
             PrivateField.of(StompConnection.class, "frameHandler", VersionedStompFrameHandler.class);
@@ -110,12 +113,15 @@ final class StompFrameHandler extends VersionedStompFrameHandler {
         Unattended.after(connection.getTransportConnection().getEventLoop(), CLOSE_DELAY, connection::destroy);
     }
 
-    /** Negotiating replaces the connection's handler, so it is done here, where this one can be put back. */
+    /**
+     * Negotiates the protocol version. Negotiation replaces the connection's handler, so it is done here, where this
+     * handler can be reinstalled.
+     */
     private void negotiate(StompFrame connect) {
         try {
             connection.negotiateVersion(connect);
         } catch (ActiveMQStompException unsupported) {
-            isClosing = true; // Artemis negotiates again and sends the error
+            isClosing = true; // Artemis negotiates again and sends the error.
             return;
         }
         isNegotiated = true;
@@ -125,7 +131,10 @@ final class StompFrameHandler extends VersionedStompFrameHandler {
         }
     }
 
-    /** Artemis would confirm a DISCONNECT before the earlier frames are durable, and drop their receipts. */
+    /**
+     * Defers a DISCONNECT frame until the earlier frames are durable. Artemis would confirm it before that and drop
+     * their receipts.
+     */
     private void postpone(StompFrame disconnect, StompClient current) {
         isClosing = true;
         current.whenDurable(() -> connection
@@ -231,7 +240,10 @@ final class StompFrameHandler extends VersionedStompFrameHandler {
         return artemis.onDisconnect(request);
     }
 
-    /** Stops the heartbeats. Artemis' method of this name is not accessible, and its DISCONNECT does nothing else. */
+    /**
+     * Stops the heartbeats. Artemis' method of this name is not accessible, but its DISCONNECT handling does the same
+     * and nothing else.
+     */
     @Override
     protected void disconnect() {
         artemis.onDisconnect(createStompFrame(Stomp.Commands.DISCONNECT));
@@ -242,7 +254,7 @@ final class StompFrameHandler extends VersionedStompFrameHandler {
         return artemis.createStompFrame(command);
     }
 
-    /** Called on the thread that delivers. */
+    /** Creates a MESSAGE frame. Called on the delivery thread. */
     @Override
     public StompFrame createMessageFrame(
             ICoreMessage message, StompSubscription subscription, ServerConsumer consumer, int deliveryCount) {
@@ -282,7 +294,7 @@ final class StompFrameHandler extends VersionedStompFrameHandler {
         return frame.getCommand().equals(Stomp.Commands.DISCONNECT);
     }
 
-    /** Returns an ERROR frame, or null if it succeeded. */
+    /** An operation on a logged-in client that returns an ERROR frame, or null on success. */
     private interface Command {
         @Nullable
         StompFrame perform(StompClient client) throws Exception;

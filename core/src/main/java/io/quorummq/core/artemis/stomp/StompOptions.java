@@ -6,8 +6,8 @@ import java.util.function.Predicate;
 /**
  * The settings for the STOMP clients of one acceptor.
  *
- * @param frameBytesMax the size of the largest frame that is accepted
+ * @param frameBytesMax the maximum size of a frame
  * @param hasPrefixes whether {@code /queue/} and {@code /topic/} are enabled
- * @param storesAsSent whether messages to an address are durable only if their sender says so
+ * @param storesAsSent tests whether messages to an address are durable only if the producer requests it
  */
 record StompOptions(long frameBytesMax, boolean hasPrefixes, Predicate<String> storesAsSent) {}

@@ -58,13 +58,13 @@ final class StompSubscriptions {
         this.acknowledgements = acknowledgements;
     }
 
-    /** The subscriptions of a session by the ids of their consumers. */
-    @SuppressWarnings("unchecked") // as Artemis declares it
+    /** Returns the subscriptions of a session, keyed by consumer ID. */
+    @SuppressWarnings("unchecked") // The cast matches Artemis' declaration.
     static Map<Long, StompSubscription> of(StompSession session) {
         return (Map<Long, StompSubscription>) SUBSCRIPTIONS.get(session);
     }
 
-    /** Returns the function that starts the delivery. */
+    /** Handles a SUBSCRIBE frame and returns the function that starts delivery. */
     StompPostReceiptFunction subscribe(StompFrame request) throws Exception {
         var headers = request.getHeadersMap();
         var destination = StompDestinations.destinationOf(request);
@@ -72,7 +72,7 @@ final class StompSubscriptions {
         var id = headers.computeIfAbsent(Subscribe.ID, missing -> "subscription/" + address);
         if (headers.getOrDefault(Subscribe.ACK_MODE, Subscribe.AckModeValues.AUTO)
                 .equals(Subscribe.AckModeValues.AUTO)) {
-            // Only acknowledgements refill the window, so the delivery would stop for good.
+            // Only acknowledgements refill the window, so delivery would stop permanently.
             headers.remove(Subscribe.CONSUMER_WINDOW_SIZE);
             headers.remove(Subscribe.ACTIVEMQ_PREFETCH_SIZE);
         }
@@ -155,14 +155,14 @@ final class StompSubscriptions {
         return selector == null ? ofOthers : "(" + selector + ") AND " + ofOthers;
     }
 
-    /** Stored data may hold a durable subscription with the wrong routing type. */
+    /** Corrects the routing type of a durable subscription, which may be wrong in existing data. */
     private void repair(SimpleString name) throws Exception {
         var server = connection.getManager().getServer();
         server.updateQueue(QueueConfiguration.of(server.locateQueue(name).getQueueConfiguration())
                 .setRoutingType(RoutingType.MULTICAST));
     }
 
-    /** Returns an ERROR frame, or null if it succeeded. */
+    /** Handles an UNSUBSCRIBE frame and returns an ERROR frame, or null on success. */
     @Nullable
     StompFrame unsubscribe(StompFrame request) throws Exception {
         var durableName = connection.getClientID() == null ? null : durableName(request);
@@ -178,7 +178,7 @@ final class StompSubscriptions {
         return error;
     }
 
-    /** Returns null if the subscription does not exist. */
+    /** Returns the queue of a durable subscription, or null if the subscription does not exist. */
     private @Nullable QueueQueryResult durableQueue(String durableName) throws Exception {
         var found = session.executeQueueQuery(queueName(durableName));
         if (found.isExists() && found.getName().equals(found.getAddress())) {

@@ -15,7 +15,7 @@ import org.apache.activemq.artemis.core.protocol.stomp.VersionedStompFrameHandle
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.jspecify.annotations.Nullable;
 
-/** The transactions of one STOMP connection. Artemis keeps a session for each. */
+/** Manages the transactions of one STOMP connection. Artemis keeps a separate session for each transaction. */
 final class StompTransactions {
     private static final int ID_CHARACTERS_MAX = 64;
 
@@ -23,7 +23,11 @@ final class StompTransactions {
     private final VersionedStompFrameHandler artemis;
     private final OperationContext context;
 
-    /** @param context the connection's, in which its responses wait for the storage */
+    /**
+     * Creates the handler.
+     *
+     * @param context the connection's operation context, in which its responses wait for storage
+     */
     StompTransactions(StompConnection connection, VersionedStompFrameHandler artemis, OperationContext context) {
         this.connection = connection;
         this.artemis = artemis;
@@ -35,8 +39,7 @@ final class StompTransactions {
         var error = artemis.onBegin(request);
         var session = openSession(request);
         if (session != null) {
-            // With a context of its own, the receipts of a transaction and those of other frames would overtake each
-            // other.
+            // If the transaction had its own context, its receipts and those of other frames could overtake each other.
             PrivateField.replace(StompSession.class, "sessionContext", session, context);
         }
         return error;
@@ -77,7 +80,9 @@ final class StompTransactions {
         return session.getCoreSession().getCurrentTransaction();
     }
 
-    /** Keeps the transaction of a rejected frame from being committed without it. */
+    /**
+     * Marks the transaction of a rejected frame as rollback-only, so that it cannot be committed without that frame.
+     */
     void fail(StompFrame request, StompFrame error) {
         var session = openSession(request);
         if (session != null && !request.getCommand().equals(Stomp.Commands.BEGIN)) {

@@ -3,7 +3,10 @@ package io.quorummq.core.artemis.storage;
 
 import java.nio.file.NoSuchFileException;
 
-/** A file was deleted while somebody read it. A disk would let the reader finish; a replicated file cannot, and nothing is wrong with it. */
+/**
+ * Thrown when a file is deleted while it is being read. A local file system would let the reader finish, but a
+ * replicated file cannot. This does not indicate corruption.
+ */
 public final class DeletedWhileReadException extends NoSuchFileException {
     private static final long serialVersionUID = 1L;
 

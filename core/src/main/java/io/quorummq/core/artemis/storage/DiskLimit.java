@@ -17,7 +17,7 @@ public record DiskLimit(long minFreeBytes, int maxUsagePercent) {
         return new DiskLimit(configuration.getMinDiskFree(), configuration.getMaxDiskUsage());
     }
 
-    /** The free space that a disk of this size must keep; 0 without a limit. */
+    /** Returns the free space that a disk of this size must keep, or 0 if there is no limit. */
     public long requiredFreeBytes(long diskBytes) {
         if (minFreeBytes >= 0) {
             return minFreeBytes;
@@ -25,7 +25,7 @@ public record DiskLimit(long minFreeBytes, int maxUsagePercent) {
         return maxUsagePercent >= 0 ? (long) (diskBytes * (PERCENT - maxUsagePercent) / PERCENT) : 0;
     }
 
-    /** Names the setting in an error message, after "more than" or "fewer than". */
+    /** Describes the setting for use in an error message, after "more than" or "fewer than". */
     public String description() {
         return minFreeBytes >= 0
                 ? "min-disk-free in broker.xml"

@@ -9,7 +9,7 @@ import org.apache.activemq.artemis.core.paging.cursor.impl.PageCursorProviderImp
 import org.apache.activemq.artemis.core.persistence.StorageManager;
 import org.jspecify.annotations.Nullable;
 
-/** What the queues of one address have consumed of its pages. */
+/** Tracks which paged messages the queues of one address have consumed. */
 public class EngineCursors extends PageCursorProviderImpl {
     private final PagingStore store;
 
@@ -40,7 +40,10 @@ public class EngineCursors extends PageCursorProviderImpl {
         }
     }
 
-    /** Where an address goes on paging, Artemis would begin another page each time that everything is consumed. */
+    /**
+     * Skips this cleanup if the address continues paging, because Artemis would start a new page every time all
+     * messages have been consumed.
+     */
     @Override
     protected void cleanupComplete(List<PageSubscription> queues) throws Exception {
         if (!(store instanceof EnginePagingStore pages) || (!pages.isKept() && pages.hasRoomToStopPaging())) {

@@ -38,11 +38,11 @@ import org.apache.activemq.artemis.utils.actors.ArtemisExecutor;
 import org.apache.activemq.artemis.utils.runnables.AtomicRunnable;
 import org.jspecify.annotations.Nullable;
 
-/** The pages of one address, as every {@link Storage} of the engine keeps them. */
+/** The paging store for one address, which every {@link Storage} implementation of the engine uses. */
 public class EnginePagingStore extends PagingStoreImpl implements PagedSends.Source {
     private final PagingManager manager;
     private final HierarchicalRepository<AddressSettings> allSettings;
-    /** Pages that were deleted while earlier ones are there. */
+    /** The pages that were deleted while earlier pages still exist. */
     private final Set<Long> deletedBetween = ConcurrentHashMap.newKeySet();
 
     private final TransactionalPages transactionalPages = new TransactionalPages(this);
@@ -55,12 +55,14 @@ public class EnginePagingStore extends PagingStoreImpl implements PagedSends.Sou
     private volatile int queues;
     private int pagingQueues;
 
-    /** Whether a message has left memory since the address last started to page. */
+    /** Whether a message has left memory since the address last started paging. */
     private volatile boolean wasConsumed;
 
     /**
-     * @param files where the pages lie; null when the address has none yet
-     * @param syncNonTransactional whether a message outside a transaction is accepted only when it is durable
+     * Creates the store for an address.
+     *
+     * @param files the factory for the page files, or null if the address has none yet
+     * @param syncNonTransactional whether a message outside a transaction is accepted only once it is durable
      */
     protected EnginePagingStore(
             Storage.Engine engine,
@@ -88,7 +90,10 @@ public class EnginePagingStore extends PagingStoreImpl implements PagedSends.Sou
         this.allSettings = engine.server().getAddressSettingsRepository();
     }
 
-    /** A sender without credit waits silently; one with credit is refused by the rules of senders, which say why. */
+    /**
+     * Grants credit even when the disk is full. A producer without credit would wait silently, whereas one with credit
+     * gets a rejection that states the reason.
+     */
     @Override
     public boolean checkMemory(
             boolean runOnFailure,
@@ -104,7 +109,10 @@ public class EnginePagingStore extends PagingStoreImpl implements PagedSends.Sou
         return super.checkMemory(runOnFailure, whenAvailable, whenBlocking, onBlocked);
     }
 
-    /** Where its pages are closed already, Artemis would store the message beside them, where the delay scheduler never looks. */
+    /**
+     * Pages the message, and fails if it is for a delay bucket whose pages are already closed. Artemis would store such
+     * a message outside the pages, where the delay scheduler never finds it.
+     */
     @Override
     public int page(
             Message message,
@@ -123,7 +131,10 @@ public class EnginePagingStore extends PagingStoreImpl implements PagedSends.Sou
         return credits;
     }
 
-    /** Artemis calls this only for a message that it is about to page. */
+    /**
+     * Decorates the message and registers it as a paged send. Artemis calls this only for a message that it is about to
+     * page.
+     */
     private Message prepare(Message message, @Nullable Transaction tx, @Nullable Function<Message, Message> decorator) {
         var paged = decorator == null ? message : decorator.apply(message);
         pagedSends.add(paged.getMessageID(), tx, getStorageManager().getContext());
@@ -135,7 +146,10 @@ public class EnginePagingStore extends PagingStoreImpl implements PagedSends.Sou
         return pagedSends;
     }
 
-    /** Artemis would keep all messages of the page in memory for as long as it is read or written. */
+    /**
+     * Creates a page that loads its messages lazily. Artemis would keep all messages of a page in memory for as long as
+     * the page is read or written.
+     */
     @Override
     public Page newPageObject(long pageId) throws Exception {
         var page = super.newPageObject(pageId);
@@ -158,7 +172,7 @@ public class EnginePagingStore extends PagingStoreImpl implements PagedSends.Sou
         return page;
     }
 
-    /** Continues behind the last valid record, or on a new page if a crash left an incomplete one. */
+    /** Continues writing after the last valid record, or on a new page if a crash left an incomplete record. */
     @Override
     protected void reloadLivePage(long pageId) throws Exception {
         super.reloadLivePage(pageId);
@@ -186,7 +200,7 @@ public class EnginePagingStore extends PagingStoreImpl implements PagedSends.Sou
         var page = getCurrentPage();
         var isNew = page.getNumberOfMessages() == 1;
         content(page).written(message, Math.toIntExact(page.getSize() - (isNew ? 0 : previousBytes)));
-        // Readers that keep up have passed that page, and the others are too far behind to profit from it.
+        // Readers that keep up have passed that page, and the others are too far behind to benefit from caching it.
         var earlier = isNew ? contents.get(page.getPageId() - 2) : null;
         if (earlier != null) {
             earlier.evictUnread();
@@ -194,8 +208,8 @@ public class EnginePagingStore extends PagingStoreImpl implements PagedSends.Sou
     }
 
     /**
-     * Durably marks these messages of a page as sent without a transaction, so that readers no longer look their transactions up.
-     * To be called on the executor of this store.
+     * Durably marks these messages of a page as sent without a transaction, so that readers no longer look up their
+     * transactions. Must be called on this store's executor.
      */
     public void eraseTransactionIds(long pageId, BitSet numbers) throws Exception {
         if (!numbers.isEmpty()) {
@@ -204,7 +218,10 @@ public class EnginePagingStore extends PagingStoreImpl implements PagedSends.Sou
         }
     }
 
-    /** Also starts paging when the unpaged messages of all addresses together have used up their share of the memory budget. */
+    /**
+     * Updates the size, and also starts paging when the unpaged messages of all addresses together have used up their
+     * share of the memory budget.
+     */
     @Override
     public void addSize(int bytes, boolean sizeOnly, boolean affectGlobal) {
         super.addSize(bytes, sizeOnly, affectGlobal);
@@ -234,7 +251,10 @@ public class EnginePagingStore extends PagingStoreImpl implements PagedSends.Sou
         return consumers.get() > 0;
     }
 
-    /** Without room, a drained address would start paging again with its next message, and create a file each time. */
+    /**
+     * Returns whether there is enough memory to stop paging. Otherwise, a drained address would resume paging with its
+     * next message and create a file each time.
+     */
     boolean hasRoomToStopPaging() {
         return getAddressFullMessagePolicy() != AddressFullMessagePolicy.PAGE
                 || memory.hasRoomForUnpaged(
@@ -268,7 +288,7 @@ public class EnginePagingStore extends PagingStoreImpl implements PagedSends.Sou
         super.destroy();
     }
 
-    /** Whether Artemis would take a message that comes now, and drop it. */
+    /** Returns whether Artemis would accept a message that arrives now and then drop it. */
     public boolean drops() {
         if (manager.isDiskFull()
                 && allSettings.getMatch(getAddress().toString()).getDiskFullMessagePolicy()
@@ -283,8 +303,8 @@ public class EnginePagingStore extends PagingStoreImpl implements PagedSends.Sou
     }
 
     /**
-     * Has this one decide from now on which pages stay, whatever broker.xml says of a full address; null for those that somebody is to
-     * read.
+     * Sets the keeper that decides which pages are retained, and forces paging regardless of the address-full policy in
+     * broker.xml. With null, only pages that still have to be read are kept.
      */
     public void keep(@Nullable PageKeeper decides) {
         keeper = decides;
@@ -294,7 +314,7 @@ public class EnginePagingStore extends PagingStoreImpl implements PagedSends.Sou
         }
     }
 
-    /** Whether pages may stay though all on them was consumed. */
+    /** Returns whether pages may be retained after all their messages were consumed. */
     boolean isKept() {
         return keeper != null;
     }
@@ -304,7 +324,10 @@ public class EnginePagingStore extends PagingStoreImpl implements PagedSends.Sou
         return decides != null && decides.keeps(page);
     }
 
-    /** A bucket of delayed messages pages always: Artemis would keep the next message of a drained one in memory. */
+    /**
+     * Stops paging, unless the address retains its pages or is a delay bucket. A bucket must always page, because
+     * Artemis would keep the next message of a drained bucket in memory.
+     */
     @Override
     public void stopPaging() {
         super.stopPaging();
@@ -315,8 +338,9 @@ public class EnginePagingStore extends PagingStoreImpl implements PagedSends.Sou
     }
 
     /**
-     * Where the last queue was deleted while a message is being written to the last page, Artemis would go on for ever: it replaces that
-     * page by the next until nothing is being written, and has the lock that the writer waits for.
+     * Removes the first page unless it has to stay. If the last queue is deleted while a message is being written to
+     * the last page, Artemis would loop forever: it keeps replacing that page with the next one until no write is
+     * pending, while holding the lock that the writer waits for.
      */
     @Override
     public @Nullable Page depage() throws Exception {
@@ -332,7 +356,7 @@ public class EnginePagingStore extends PagingStoreImpl implements PagedSends.Sou
         if (content != null) {
             content.deleted();
         }
-        // a reader that was late may have asked for a deleted page again
+        // A slow reader may have requested a deleted page again.
         contents.headMap(Math.min(getFirstPage(), getCurrentWritingPage())).clear();
         return page;
     }
@@ -348,8 +372,9 @@ public class EnginePagingStore extends PagingStoreImpl implements PagedSends.Sou
     }
 
     /**
-     * Whether the page of the message is deleted, as all on it was consumed. Artemis forgets that at the same time, and shows the rest of
-     * the page once more to a reader that stood in the middle of it.
+     * Returns whether the message's page was deleted because all of its messages were consumed. Artemis discards the
+     * page's acknowledgements at the same time, and would return the rest of the page again to a reader that was in the
+     * middle of it.
      */
     public boolean isDeleted(PagedReference ref) {
         return isDeleted(ref.getPagedMessage().getPageNumber());
@@ -359,21 +384,24 @@ public class EnginePagingStore extends PagingStoreImpl implements PagedSends.Sou
         return isDestroyed || page < getFirstPage() || deletedBetween.contains(page);
     }
 
-    /** The pages that may hold messages of transactions that the engine remembers. For the executor of this store. */
+    /**
+     * Returns the pages that may hold messages of transactions that the engine still tracks. Must be used on this
+     * store's executor.
+     */
     TransactionalPages transactionalPages() {
         return transactionalPages;
     }
 
-    /** Whether the message is stored for good. Artemis shows it to readers of the page before that. */
+    /** Returns whether the message is durably committed. Artemis exposes it to readers of the page before that. */
     public boolean isCommitted(PagedReference ref) {
         return true;
     }
 
     /**
-     * Runs the task when the message is stored for good, on the thread that reads the pages, and after the tasks of messages before
-     * it.
+     * Runs the task once the message is durably committed. The task runs on the thread that reads the pages, after the
+     * tasks of earlier messages.
      *
-     * @return false, without running the task, when there is nothing to wait for
+     * @return false if there is nothing to wait for, in which case the task is not run
      */
     public boolean runWhenCommitted(PagedReference ref, Runnable task) {
         return false;

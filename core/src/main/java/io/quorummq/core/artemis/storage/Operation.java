@@ -12,8 +12,9 @@ import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything stored by this thread between construction and {@link #close()} belongs together: {@link #whenDurable} runs
- * once all of it is on disk. Restores the thread's earlier context, because broker threads are shared.
+ * Groups all writes that the current thread makes between construction and {@link #close()}, so that
+ * {@link #whenDurable} can run a callback once all of them are on disk. Closing restores the thread's previous
+ * operation context, because broker threads are shared.
  */
 public final class Operation implements AutoCloseable {
     private final StorageManager storage;
@@ -22,7 +23,7 @@ public final class Operation implements AutoCloseable {
 
     public Operation(ActiveMQServer server) {
         storage = server.getStorageManager();
-        // not on the thread that completes the write, which the next write waits for
+        // Callbacks must not run on the thread that completes the write, because the next write waits for that thread.
         context = server.newOperationContext();
         storage.setContext(context);
     }
@@ -31,7 +32,7 @@ public final class Operation implements AutoCloseable {
         return context;
     }
 
-    /** Calls one of the two, once, when the outcome of everything stored so far is known. */
+    /** Calls exactly one of the two callbacks, once, when the outcome of all writes so far is known. */
     public void whenDurable(Runnable done, Consumer<Throwable> failed) {
         storage.afterCompleteOperations(new IOCallback() {
             @Override
@@ -46,7 +47,9 @@ public final class Operation implements AutoCloseable {
         });
     }
 
-    /** As {@link #whenDurable(Runnable, Consumer)}, as a future of the result. */
+    /**
+     * Works like {@link #whenDurable(Runnable, Consumer)}, but returns a future that completes with the given result.
+     */
     public <T> CompletableFuture<T> whenDurable(T result) {
         var future = new CompletableFuture<T>();
         whenDurable(() -> future.complete(result), future::completeExceptionally);
@@ -62,7 +65,7 @@ public final class Operation implements AutoCloseable {
         }
     }
 
-    /** A write whose outcome is unknown, or that failed. */
+    /** Indicates that a write failed or that its outcome is unknown. */
     static final class StorageFailure extends RuntimeException {
         StorageFailure(int code, String message) {
             super("storage failed with code " + code + ": " + message);

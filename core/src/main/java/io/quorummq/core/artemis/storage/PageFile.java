@@ -9,18 +9,25 @@ import java.util.TreeSet;
 import org.apache.activemq.artemis.core.io.SequentialFile;
 
 /**
- * The file of a page, in Artemis' format: for each message a brace, the length, the id of its transaction, the rest, and a brace. The
- * transaction of a consumed message is forgotten; to be read once more, it has to have none.
+ * Erases transaction IDs in an Artemis page file. Each message in the file consists of an opening brace, the length,
+ * the transaction ID, the remaining data and a closing brace. Artemis discards the transaction record of a consumed
+ * message, so the message can be read again only if it has no transaction ID.
  */
 final class PageFile {
     private static final int HEAD = PageRecordReader.TRANSACTION_ID_OFFSET;
     private static final int TAIL = Byte.BYTES;
     private static final long NO_TRANSACTION = -1;
 
-    /** A longer one may be stored in parts, and a crash between them could tear an id. */
+    /**
+     * The maximum size of one write. A larger write may be stored in parts, and a crash between the parts could tear an
+     * ID.
+     */
     private static final int WRITE_BYTES_MAX = 64 << 10;
 
-    /** Beyond this, a write of its own costs less than replicating the unchanged bytes between two ids. */
+    /**
+     * The largest gap between two IDs that one write spans. Beyond this, a separate write costs less than replicating
+     * the unchanged bytes.
+     */
     private static final int GAP_BYTES_MAX = 2 << 10;
 
     private final SequentialFile file;
@@ -29,7 +36,10 @@ final class PageFile {
         this.file = file;
     }
 
-    /** Lets the messages with these numbers be of no transaction, durably. Reads first: each read after a write would wait for its commit. */
+    /**
+     * Durably marks the messages with the given numbers as sent without a transaction. Reads the whole file first,
+     * because every read after a write would wait for that write to commit.
+     */
     void settle(BitSet numbers) throws Exception {
         file.open();
         try {
@@ -50,7 +60,10 @@ final class PageFile {
         }
     }
 
-    /** The last id that is close enough to the first one, and to those between, to be rewritten together with them. */
+    /**
+     * Returns the offset of the last ID that is close enough to the first one, and to those in between, to be rewritten
+     * in the same write.
+     */
     private static int lastToWriteWith(SortedSet<Integer> places) {
         var last = places.first();
         for (var place : places.headSet(last + WRITE_BYTES_MAX)) {

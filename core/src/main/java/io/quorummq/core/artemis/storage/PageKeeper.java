@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.storage;
 
-/** Has pages stay though all on them was consumed. */
+/** Decides which pages are retained after all their messages were consumed. */
 @FunctionalInterface
 public interface PageKeeper {
-    /** Whether the page may not be deleted yet. */
+    /** Returns whether the page must not be deleted yet. */
     boolean keeps(long page);
 }

@@ -21,19 +21,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the number of remembered transactions from growing with the backlog. Artemis keeps a record of each transaction, in the heap
- * and in the journal, until its last paged message is consumed, and skips a paged message whose transaction it does not know. When
- * there are too many records, this erases the transaction ids from the pages of all addresses and only then deletes the records.
- * A crash in between leaves records without messages, which Artemis deletes at the next start.
+ * Prevents the number of page transaction records from growing with the backlog. Artemis keeps a record of each
+ * transaction, on the heap and in the journal, until its last paged message is consumed, and skips a paged message
+ * whose transaction it does not know. When there are too many records, this class erases the transaction IDs from the
+ * pages of all addresses and only then deletes the records. A crash in between leaves records without messages, which
+ * Artemis deletes at the next start.
  */
 public final class PageTransactionCleaner implements EnginePart {
     private static final Logger LOG = LoggerFactory.getLogger(PageTransactionCleaner.class);
     private static final Duration PERIOD = Duration.ofSeconds(1);
 
-    /** The record, its entries in the engine and in the journal's index, and its entry here during a round. */
+    /**
+     * The estimated memory for one record, its entries in the engine and in the journal's index, and its entry here
+     * during a cleanup round.
+     */
     private static final int TRANSACTION_BYTES = 300;
 
-    /** Every failover loads the records, so a large heap is no reason to keep more. */
+    /** The upper limit regardless of heap size, because every failover has to load the records. */
     private static final int TRANSACTIONS_MAX = 20_000;
 
     private final ActiveMQServer server;
@@ -45,7 +49,7 @@ public final class PageTransactionCleaner implements EnginePart {
 
     public PageTransactionCleaner(ActiveMQServer server, MemoryBudget budget) {
         this.server = server;
-        // the other half of the share is for the transactions that arrive during a round
+        // The other half of the share is for the transactions that arrive during a round.
         this.threshold = Math.min(TRANSACTIONS_MAX, budget.count(Share.PAGE_TRANSACTIONS, 2 * TRANSACTION_BYTES));
     }
 
@@ -76,19 +80,23 @@ public final class PageTransactionCleaner implements EnginePart {
         });
     }
 
-    /** All messages of a committed transaction are in pages that exist already, so the stores are listed after the transactions. */
+    /**
+     * Runs one cleanup round. The stores are listed after the transactions, so that they include all pages with
+     * messages of the committed transactions.
+     */
     private CompletableFuture<?> clean(PagingManager paging) {
         var committed = ConcurrentHashMap.<Long>newKeySet();
         paging.forEachTransaction((id, transaction) -> {
             if (transaction.isRollback()) {
-                paging.removeTransaction(id); // it has no record, and its messages are skipped without it as well
+                // It has no journal record, and its messages are still skipped once it is removed.
+                paging.removeTransaction(id);
             } else if (transaction.isCommit()) {
                 committed.add(id);
             }
         });
         CompletableFuture<?> erased = CompletableFuture.completedFuture(null);
         for (var address : paging.getStoreNames()) {
-            if (address != null) { // a store that is removed meanwhile leaves a null
+            if (address != null) { // A store that is removed concurrently leaves a null entry.
                 var store = storeOf(paging, address);
                 erased = erased.thenCompose(previous -> erase(store, committed));
             }
@@ -96,7 +104,10 @@ public final class PageTransactionCleaner implements EnginePart {
         return erased.thenRun(() -> committed.forEach(id -> delete(paging, id)));
     }
 
-    /** Each page is a task of its own, so that the address's producers and consumers go on in between. */
+    /**
+     * Erases the transaction IDs from the pages of one store. Each page is a separate task, so that the address's
+     * producers and consumers can make progress in between.
+     */
     private CompletableFuture<?> erase(EnginePagingStore store, Set<Long> committed) {
         var executor = new Calls(store.getExecutor());
         var pages = store.transactionalPages();

@@ -12,27 +12,30 @@ import org.apache.activemq.artemis.core.server.NodeManager;
 import org.apache.activemq.artemis.utils.ExecutorFactory;
 
 /**
- * Where an engine's durable files live: its journals, pages and large messages, and the identity of its node. The seam
- * at which replicated files take the place of Artemis' own. Each method is called once at every start of the engine,
- * before anything is read.
+ * Provides an engine's durable files: its journals, pages and large messages, and the identity of its node. This is the
+ * extension point at which replicated files replace Artemis' own. Each method is called once per engine start, before
+ * anything is read.
  */
 public interface Storage {
     /**
-     * Journals and large messages. A commit to the bindings journal has to return only when it is durable: a message may be
-     * accepted right after the queue that was made for it.
+     * Creates the storage manager for journals and large messages. A commit to the bindings journal must return only
+     * when it is durable, because a message may be accepted right after its queue was created.
      */
     StorageManager storageManager(Engine engine);
 
     /** Pages. */
     PagingStoreFactory pagingStoreFactory(Engine engine);
 
-    /** Traces of messages. A write may be refused where the store is busy, and that stops nothing else. */
+    /**
+     * Creates the file factory for message traces. A write may be rejected when the store is busy, which does not
+     * affect anything else.
+     */
     SequentialFileFactory traceFiles(Engine engine);
 
-    /** The node's identity, and the right to be the one that uses these files. */
+    /** Creates the node manager, which provides the node's identity and the exclusive right to use these files. */
     NodeManager nodeManager(Engine engine, File directory);
 
-    /** What a storage needs to know of the engine that it serves. */
+    /** The components of an engine that its storage needs. */
     record Engine(
             ActiveMQServer server,
             ExecutorFactory pageExecutors,

@@ -12,8 +12,9 @@ import java.util.TreeSet;
 import org.apache.activemq.artemis.core.paging.cursor.impl.PageSubscriptionImpl.PageCursorInfo;
 
 /**
- * Finds the messages of committed transactions in the pages of one address and erases their transaction ids. A page is read again
- * only while it has messages of transactions that could not be erased. To be used on the executor of the address's store.
+ * Finds the messages of committed transactions in the pages of one address and erases their transaction IDs. A page is
+ * read again only while it has messages whose transaction IDs could not be erased. Must be used on the executor of the
+ * address's store.
  */
 final class TransactionalPages {
     private final EnginePagingStore store;
@@ -24,7 +25,7 @@ final class TransactionalPages {
         this.store = store;
     }
 
-    /** Every page that exists now and may hold a transaction that the engine remembers, in order. */
+    /** Returns, in order, every existing page that may hold a transaction that the engine still tracks. */
     List<Long> candidates() {
         var current = store.getCurrentWritingPage();
         for (var page = Math.max(firstUnread, store.getFirstPage()); page <= current; page++) {
@@ -35,8 +36,9 @@ final class TransactionalPages {
     }
 
     /**
-     * Erases the ids of these transactions from one page. A transaction with a message that is being delivered is removed from the
-     * set instead: the acknowledgement of that message will update the transaction's record, which must then still exist.
+     * Erases the IDs of the given transactions from one page. A transaction with a message in delivery is removed from
+     * the set instead, because acknowledging that message will update the transaction's record, which must still exist
+     * at that point.
      */
     void erase(long page, Set<Long> committed) throws Exception {
         if (store.isDeleted(page) || !store.checkPageFileExists(page)) {
@@ -61,7 +63,10 @@ final class TransactionalPages {
         }
     }
 
-    /** The transactions that the engine remembers, by the numbers of their messages on this page. */
+    /**
+     * Returns the IDs of the transactions that the engine still tracks, keyed by the numbers of their messages on this
+     * page.
+     */
     private Map<Integer, Long> transactionsOf(long page) throws Exception {
         var transactions = new HashMap<Integer, Long>();
         try (var records = new PageRecordReader(store.newPageObject(page).getFile(), 0)) {
@@ -75,10 +80,10 @@ final class TransactionalPages {
         return transactions;
     }
 
-    /** Returns when every reader that saw a transaction id before it was erased has also looked that transaction up. */
+    /** Waits until every reader that saw a transaction ID before it was erased has also looked up that transaction. */
     void awaitReaders() {
         store.getCursorProvider().forEachSubscription(queue -> {
-            synchronized (queue) { // Artemis' iterators do both under this lock
+            synchronized (queue) { // Artemis' iterators read the ID and look it up under this lock.
                 queue.getId();
             }
         });

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** Where the durable files of the engine lie, and when what was written to them is safe. */
+/** Defines where the engine's durable files are stored and when writes to them are durable. */
 @NullMarked
 package io.quorummq.core.artemis.storage;
 

@@ -10,18 +10,20 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import org.apache.activemq.artemis.utils.VersionLoader;
 
-/** A version of Artemis, as far as it says which files it can read. */
+/** The major and minor version of Artemis, which determine the files that it can read. */
 record ArtemisVersion(int major, int minor) implements Comparable<ArtemisVersion> {
     private static final Pattern HOME = Pattern.compile("(?m)^\\s*ARTEMIS_HOME=['\"]?([^'\"\\r\\n]+)");
     private static final Pattern NUMBERS = Pattern.compile("(?:artemis-server-)?([0-9]{1,4})\\.([0-9]{1,4})\\..*");
 
-    /** Of the engine in here. */
+    /** Returns the version of the embedded Artemis. */
     static ArtemisVersion ours() {
-        // its numbers are those of the protocol
+        // The name is parsed because the numeric fields hold the protocol version.
         return in(VersionLoader.getVersion().getVersionName()).orElseThrow();
     }
 
-    /** Of the program that an instance was run by, where that is still installed. */
+    /**
+     * Returns the version of the Artemis distribution that ran the instance, if that distribution is still installed.
+     */
     static Optional<ArtemisVersion> of(Path instance) throws IOException {
         var profile = instance.resolve("etc").resolve("artemis.profile");
         if (!Files.isRegularFile(profile)) {

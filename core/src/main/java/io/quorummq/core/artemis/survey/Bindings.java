@@ -12,7 +12,7 @@ import org.apache.activemq.artemis.core.journal.RecordInfo;
 import org.apache.activemq.artemis.core.persistence.impl.journal.JournalRecordIds;
 import org.apache.activemq.artemis.core.persistence.impl.journal.codec.PersistentQueueBindingEncoding;
 
-/** The queues of the old broker, and what was set while it ran: the records of its bindings journal. */
+/** Reads the source broker's bindings journal, which holds its queues and the settings that were changed at runtime. */
 final class Bindings implements OldJournal.Reader {
     private static final Map<Byte, String> SETTINGS = Map.of(
             JournalRecordIds.ADDRESS_SETTING_RECORD, "address settings",
@@ -32,12 +32,12 @@ final class Bindings implements OldJournal.Reader {
         return bindings;
     }
 
-    /** By their ids, which the messages name. */
+    /** Returns the queues, keyed by the IDs that messages refer to. */
     Map<Long, QueueConfiguration> queues() {
         return queues;
     }
 
-    /** How many there are of each kind. */
+    /** Returns the number of stored settings of each kind. */
     Map<String, Integer> settings() {
         var counts = new TreeMap<String, Integer>();
         settings.values().forEach(kind -> counts.merge(kind, 1, Integer::sum));

@@ -4,7 +4,10 @@ package io.quorummq.core.artemis.survey;
 import io.quorummq.core.ConfigurationException;
 import java.nio.file.Path;
 
-/** Refuses what the old broker itself would drop without a word, and says how to have it do so. */
+/**
+ * Creates the errors for damaged or missing data that the source broker itself would drop silently. Each error explains
+ * how to make that broker drop the data.
+ */
 final class Damage {
     private static final String RESTART = "start and stop the old broker once, if you can accept losing";
 

@@ -13,7 +13,7 @@ import org.apache.activemq.artemis.core.journal.RecordInfo;
 import org.apache.activemq.artemis.core.persistence.PersisterIDs;
 import org.apache.activemq.artemis.core.persistence.impl.journal.JournalRecordIds;
 
-/** What the message journal of the old broker holds: messages that are on no page, and what is known of those that are. */
+/** Reads the source broker's message journal, which holds the unpaged messages and the state of the paged ones. */
 final class JournalMessages implements OldJournal.Reader {
     private static final Object DUPLICATE_ID = new Object();
     private static final Set<Byte> MESSAGES =
@@ -23,7 +23,7 @@ final class JournalMessages implements OldJournal.Reader {
     private final Set<Long> preparedLarge = new HashSet<>();
     private int prepared;
 
-    /** Some tens of bytes, for there may be millions. */
+    /** A message in the journal. It takes only a few dozen bytes, because there may be millions. */
     private static final class Stored {
         final boolean isLarge;
         long[] queues = {};
@@ -34,7 +34,7 @@ final class JournalMessages implements OldJournal.Reader {
         }
     }
 
-    /** A message on a page that a queue is done with; or with all of the page. */
+    /** Marks one paged message, or a whole page, as consumed by a queue. */
     private record Done(long queue, long page, int message) {}
 
     private record PageTransaction(long id) {}
@@ -61,11 +61,14 @@ final class JournalMessages implements OldJournal.Reader {
                 records.put(record.id, new Done(in.readLong(), in.readLong(), PagedState.WHOLE_PAGE));
             case JournalRecordIds.PAGE_CURSOR_COUNTER_VALUE ->
                 records.put(record.id, new PagedCount(in.readLong(), in.readLong()));
-            default -> {} // counts of tries, and what is of no use without its broker
+            default -> {} // Ignores delivery counts and records that only the source broker can use.
         }
     }
 
-    /** What protocols but the core one store says by its first byte which kind it is. */
+    /**
+     * Returns whether the record holds a large message. For protocols other than Core, the first byte of the record
+     * identifies the kind of message.
+     */
     private static boolean isLarge(RecordInfo record) {
         return record.getUserRecordType() == JournalRecordIds.ADD_LARGE_MESSAGE
                 || record.data[0] == PersisterIDs.AMQPLargeMessagePersister_ID;
@@ -81,7 +84,7 @@ final class JournalMessages implements OldJournal.Reader {
             case JournalRecordIds.ADD_REF -> message.queues = with(message.queues, in.readLong());
             case JournalRecordIds.ACKNOWLEDGE_REF -> message.queues = without(message.queues, in.readLong());
             case JournalRecordIds.SET_SCHEDULED_DELIVERY_TIME -> {
-                in.readLong(); // the queue
+                in.readLong(); // Skips the queue ID.
                 message.due = in.readLong();
             }
             default -> {}
@@ -111,17 +114,17 @@ final class JournalMessages implements OldJournal.Reader {
                 .forEach(record -> preparedLarge.add(record.id));
     }
 
-    /** Transactions that were prepared. */
+    /** Returns the number of prepared transactions. */
     int prepared() {
         return prepared;
     }
 
-    /** Ids that are remembered, to refuse what is sent twice. */
+    /** Returns the number of IDs stored for duplicate detection. */
     long duplicateIds() {
         return records.values().stream().filter(DUPLICATE_ID::equals).count();
     }
 
-    /** Tells of each message that is in a queue. */
+    /** Passes each message that is in a queue to the visitor. */
     void forEach(Visitor visitor) {
         records.forEach((id, record) -> {
             if (record instanceof Stored message && message.queues.length > 0) {
@@ -131,7 +134,7 @@ final class JournalMessages implements OldJournal.Reader {
         preparedLarge.forEach(id -> visitor.visit(id, new long[0], true, 0));
     }
 
-    /** What is known of the messages on pages. */
+    /** Returns the journal's state for the paged messages. */
     PagedState paged() {
         var state = new PagedState();
         for (var record : records.values()) {
@@ -148,9 +151,9 @@ final class JournalMessages implements OldJournal.Reader {
 
     interface Visitor {
         /**
-         * Gets one that is in these queues.
+         * Visits a message that is in the given queues.
          *
-         * @param due when it may be seen, in milliseconds since the epoch, or 0
+         * @param due the scheduled delivery time in milliseconds since the epoch, or 0
          */
         void visit(long id, long[] queues, boolean isLarge, long due);
     }

@@ -14,10 +14,10 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
- * Where a stopped Artemis broker has its files.
+ * The locations of the files of a stopped Artemis broker that is to be imported.
  *
- * @param locks where it holds a lock while it runs
- * @param notTaken what else it stored, which is of no use without it
+ * @param locks the directory in which the broker holds a lock while it runs
+ * @param notTaken descriptions of other stored data that is not imported, because only that broker can use it
  */
 public record OldBroker(
         Path journal, Path bindings, Path paging, Path largeMessages, Path locks, List<String> notTaken) {
@@ -27,12 +27,12 @@ public record OldBroker(
     private static final Predicate<String> PAGES = file("[0-9]+\\.page|" + Pages.ADDRESS);
     private static final Predicate<String> LARGE_MESSAGES = file("[0-9]+\\.msg");
 
-    /** What a broker puts aside when it becomes the backup of another. */
+    /** The prefix of the data that a broker sets aside when it becomes the backup of another broker. */
     private static final String REPLACED = "oldreplica.";
 
     private static final char ACTIVE = 'L';
 
-    /** Copies the list. */
+    /** Makes a defensive copy of the list. */
     public OldBroker {
         notTaken = List.copyOf(notTaken);
     }
@@ -42,9 +42,9 @@ public record OldBroker(
     }
 
     /**
-     * All that is taken, by the names under which an engine of ours looks for it.
+     * Returns all files to import, keyed by the names under which a QuorumMQ engine expects them.
      *
-     * @throws ConfigurationException if there is no journal, or it is not whole
+     * @throws ConfigurationException if the journal is missing or incomplete
      */
     public SortedMap<String, Path> files() throws IOException {
         var files = new TreeMap<String, Path>();
@@ -73,7 +73,10 @@ public record OldBroker(
         }
     }
 
-    /** None if there is no such directory: brokers make some of them when they need them. */
+    /**
+     * Lists a directory, or returns an empty list if it does not exist. Brokers create some directories only when they
+     * need them.
+     */
     static List<Path> list(Path directory) throws IOException {
         if (Files.notExists(directory)) {
             return List.of();
@@ -85,7 +88,7 @@ public record OldBroker(
         }
     }
 
-    /** How large each file of the message journal is, in bytes: the new cluster has to go on with the same size. */
+    /** Returns the size of each message journal file in bytes. The new cluster must continue with the same size. */
     public long journalFileBytes() throws IOException {
         var sizes = new TreeMap<Long, Path>();
         for (var file : list(journal)) {
@@ -105,7 +108,10 @@ public record OldBroker(
         return sizes.firstKey();
     }
 
-    /** Whether the broker was killed: it says so itself in the file that also has its id. */
+    /**
+     * Returns whether the broker stopped without a clean shutdown, according to the state in the lock file that also
+     * holds its ID.
+     */
     boolean hasCrashed() throws IOException {
         var state = locks.resolve("server.lock");
         if (!Files.exists(state)) {
@@ -116,7 +122,7 @@ public record OldBroker(
         }
     }
 
-    /** What was put aside when this broker became the backup of another one. */
+    /** Returns the data that was set aside when this broker became the backup of another broker. */
     List<Path> replaced() throws IOException {
         var replaced = new ArrayList<Path>();
         for (var directory : List.of(journal, bindings, paging, largeMessages)) {

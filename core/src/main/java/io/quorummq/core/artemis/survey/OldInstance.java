@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.Optional;
 import org.w3c.dom.Element;
 
-/** Finds the directories of an Artemis broker: below its data directory, or where the {@code broker.xml} of its instance says. */
+/**
+ * Locates the directories of an Artemis broker, either below its data directory or as configured in the
+ * {@code broker.xml} of its instance.
+ */
 public final class OldInstance {
     private static final String ALLOWED =
             "; allowed: an Artemis instance directory that contains etc/broker.xml, or a data directory that"
@@ -20,21 +23,26 @@ public final class OldInstance {
 
     private final Path directory;
 
-    /** @param directory what the operator names */
+    /**
+     * Creates a locator.
+     *
+     * @param directory the instance or data directory that the operator specified
+     */
     public OldInstance(Path directory) {
         this.directory = directory;
     }
 
     /**
-     * Where its files are.
+     * Returns the locations of the broker's files.
      *
-     * @throws ConfigurationException if there is no broker that can be taken over
+     * @throws ConfigurationException if the directory holds no broker that can be imported
      */
     public OldBroker broker() throws IOException {
         if (!Files.isDirectory(directory)) {
             throw new ConfigurationException(directory + " is not a directory" + ALLOWED);
         }
-        OldBroker.list(directory); // what this user may not read seems not to be there
+        // Fails if the directory is unreadable, since its files would otherwise appear to be missing.
+        OldBroker.list(directory);
         if (Files.exists(directory.resolve("etc").resolve("cluster.properties"))) {
             throw new ConfigurationException(
                     directory + " is a QuorumMQ instance directory. Move its messages to a new cluster with"
@@ -112,7 +120,10 @@ public final class OldInstance {
         return directory.resolve(text(core, element).orElse(usual)).normalize();
     }
 
-    /** The value in {@code broker.properties}, which overrides {@code broker.xml}, else the text of the element. */
+    /**
+     * Returns the value from {@code broker.properties}, which overrides {@code broker.xml}, or else the text of the
+     * element.
+     */
     private Optional<String> text(Element core, String element) {
         return BrokerProperties.beside(directory.resolve("etc").resolve("broker.xml"), directory)
                 .valueOf(element)

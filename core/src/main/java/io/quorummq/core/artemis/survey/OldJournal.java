@@ -22,11 +22,11 @@ import org.apache.activemq.artemis.core.journal.impl.JournalImpl;
 import org.apache.activemq.artemis.core.journal.impl.JournalReaderCallback;
 
 /**
- * One journal of a stopped broker, read record by record as its engine would load it. Artemis' own loader cannot be used: it
- * creates, renames and deletes files while it loads, and drops in silence what is damaged.
+ * Reads one journal of a stopped broker record by record, as its engine would load it. Artemis' own loader cannot be
+ * used, because it creates, renames and deletes files while loading and silently drops damaged records.
  */
 final class OldJournal {
-    /** Names the files of a compaction that a crash has interrupted: the old ones, and those that take their place. */
+    /** The control file of a compaction that a crash interrupted. It lists the old files and their replacements. */
     static final String COMPACTION = "journal-rename-control.ctr";
 
     private static final int VERSION_MIN = 1;
@@ -36,7 +36,7 @@ final class OldJournal {
     private final ReadOnlyFiles files;
     private final AtomicReference<ByteBuffer> buffer = new AtomicReference<>();
 
-    /** What the records of a journal are told to, in the order in which they took effect. */
+    /** Receives the records of a journal in the order in which they took effect. */
     interface Reader {
         void added(RecordInfo record);
 
@@ -44,18 +44,26 @@ final class OldJournal {
 
         void deleted(long id);
 
-        /** A transaction that was prepared, and has neither been committed nor rolled back. */
+        /** Receives a transaction that was prepared but neither committed nor rolled back. */
         default void prepared(List<RecordInfo> records) {}
     }
 
-    /** @param extension of its files */
+    /**
+     * Creates a reader for the journal in the directory.
+     *
+     * @param extension the extension of the journal's files
+     */
     OldJournal(Path directory, String extension) {
         this.directory = directory;
         this.extension = extension;
         this.files = new ReadOnlyFiles(directory);
     }
 
-    /** @throws ConfigurationException if the journal is damaged */
+    /**
+     * Passes all records of the journal to the reader.
+     *
+     * @throws ConfigurationException if the journal is damaged
+     */
     void read(Reader reader) throws IOException {
         var replay = new Replay(reader);
         try {
@@ -142,11 +150,11 @@ final class OldJournal {
                     path + " is damaged or is not an Artemis journal file: its format version is " + version
                             + "; allowed: " + VERSION_MIN + " to " + JournalImpl.FORMAT_VERSION);
         }
-        header.getInt(); // of the user, always the same
+        header.getInt(); // Skips the user version, which is always the same.
         return new JournalFileImpl(files.createSequentialFile(name), header.getLong(), version);
     }
 
-    /** Tells of the records of a transaction when it is committed. */
+    /** Replays journal records to the reader, holding back those of a transaction until it is committed. */
     private final class Replay implements JournalReaderCallback {
         private final Reader reader;
         private final Map<Long, Transaction> open = new HashMap<>();
@@ -163,7 +171,10 @@ final class OldJournal {
             broken = false;
         }
 
-        /** A record that is cut off is the last one after a crash; in front of others it is damage. */
+        /**
+         * Notes an unreadable record. A truncated record at the end of a file is normal after a crash, but one that is
+         * followed by other records means that the file is damaged.
+         */
         @Override
         public void markAsDataFile(JournalFile inDoubt) {
             broken = true;
@@ -237,7 +248,7 @@ final class OldJournal {
         public void onReadCommitRecord(long id, int records) {
             whole();
             if (!open.containsKey(id)) {
-                return; // its records were deleted, and the files that held them are gone
+                return; // Its records were deleted, and the files that held them no longer exist.
             }
             var transaction = transaction(id);
             open.remove(id);
@@ -275,7 +286,10 @@ final class OldJournal {
         final List<RecordInfo> records = new ArrayList<>();
         final List<Long> deleted = new ArrayList<>();
         boolean prepared;
-        /** Commits and prepares say how many records the transaction has in their own file. */
+        /**
+         * The number of the transaction's records in its latest file. Commit and prepare records state this number for
+         * their own file.
+         */
         int inLast;
 
         @SuppressWarnings("NullAway.Init")

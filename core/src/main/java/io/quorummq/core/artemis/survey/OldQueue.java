@@ -6,21 +6,22 @@ import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.RoutingType;
 
 /**
- * A stored queue of the old broker.
+ * A durable queue of the source broker.
  *
- * @param isForCmq whether CMQ callers are going to see it: they know no subscriptions, and not every name
+ * @param isForCmq whether CMQ callers will see the queue; they cannot see subscriptions or queues with unsupported
+ *     names
  */
 public record OldQueue(String name, String address, Kind kind, boolean isForCmq, long messages) {
-    /** What it is for. */
+    /** The purpose of a queue. */
     public enum Kind {
         QUEUE,
-        /** Of a topic. */
+        /** A subscription to a topic. */
         SUBSCRIPTION,
-        /** Of the broker's own. */
+        /** A queue that the broker uses internally. */
         INTERNAL
     }
 
-    /** What holds messages on their way to another broker of the old cluster is named like this. */
+    /** The name prefix of the store-and-forward queues, which hold messages for other brokers of the source cluster. */
     private static final String FORWARDING = "$.artemis.internal.sf.";
 
     static OldQueue of(QueueConfiguration queue, long messages) {
@@ -42,7 +43,7 @@ public record OldQueue(String name, String address, Kind kind, boolean isForCmq,
                 messages);
     }
 
-    /** Whether its messages are for another broker of the old cluster. */
+    /** Returns whether the queue holds messages for another broker of the source cluster. */
     public boolean isForNeighbour() {
         return name.startsWith(FORWARDING);
     }

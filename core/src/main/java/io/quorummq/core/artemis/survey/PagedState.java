@@ -7,7 +7,10 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/** What the message journal says of messages on pages: which of them are in a queue no more, and which never came to be. */
+/**
+ * The state of paged messages according to the message journal: which ones a queue has consumed, and which ones were
+ * never committed.
+ */
 final class PagedState {
     static final int WHOLE_PAGE = -1;
 
@@ -34,18 +37,18 @@ final class PagedState {
         counts.put(queue, messages);
     }
 
-    /** Whether the queue has this message. */
+    /** Returns whether the message is still in the queue. */
     boolean isIn(long queue, long page, int message) {
         var place = new Place(queue, page);
         return !wholePages.contains(place) && !done.getOrDefault(place, NONE).get(message);
     }
 
-    /** Whether the sender's transaction was committed; 0 for none. */
+    /** Returns whether the producer's transaction was committed. An ID of 0 means that there was no transaction. */
     boolean isCommitted(long transaction) {
         return transaction <= 0 || committed.contains(transaction);
     }
 
-    /** How many messages the broker counted on the pages of a queue when it last noted it. */
+    /** Returns the last count of paged messages that the broker stored for the queue. */
     long count(long queue) {
         return counts.getOrDefault(queue, 0L);
     }

@@ -19,12 +19,12 @@ import org.apache.activemq.artemis.core.paging.impl.PageReadWriter;
 import org.apache.activemq.artemis.core.persistence.StorageManager;
 import org.apache.activemq.artemis.core.persistence.impl.nullpm.NullStorageManager;
 
-/** The messages on the pages of the old broker: a directory for each address, in it numbered files. */
+/** Reads the paged messages of the source broker. Each address has a directory of numbered page files. */
 final class Pages {
-    /** Tells whose pages these are; the broker passes over a directory without it. */
+    /** The file that names the address of a paging directory. The broker ignores a directory without it. */
     static final String ADDRESS = "address.txt";
 
-    /** Of each message on a page; its length comes next. */
+    /** The first byte of each message on a page. It is followed by the message's length. */
     private static final byte BEGINNING = '{';
 
     private static final Pattern PAGE = Pattern.compile("([0-9]{1,18})\\.page");
@@ -38,7 +38,7 @@ final class Pages {
         this.visitor = visitor;
     }
 
-    /** Tells of each message that is in a queue. */
+    /** Passes each paged message that is still in a queue to the visitor. */
     void read(Path directory) throws IOException {
         try (var stores = Files.newDirectoryStream(directory, Files::isDirectory)) {
             for (var store : stores) {
@@ -92,7 +92,10 @@ final class Pages {
         }
     }
 
-    /** Whether nothing follows but the beginning of a message, or zeros: so a crash leaves a page, and the broker goes on with the next. */
+    /**
+     * Returns whether the rest of the page is only an incomplete message or zeros. A crash leaves a page in this state,
+     * and the broker then continues with the next page.
+     */
     private static boolean isCutOff(Path page, int position) {
         try (var file = FileChannel.open(page)) {
             var rest = ByteBuffer.allocate(Math.toIntExact(file.size() - position));

@@ -9,7 +9,10 @@ import org.apache.activemq.artemis.core.io.SequentialFileFactory;
 import org.apache.activemq.artemis.core.io.nio.NIOSequentialFile;
 import org.apache.activemq.artemis.core.io.nio.NIOSequentialFileFactory;
 
-/** The files of one directory, for those readers of Artemis that only read. Its own files are opened for writing even then. */
+/**
+ * A file factory that opens the files of one directory read-only, for use with Artemis' readers. Artemis' own factory
+ * opens files for writing even when it only reads them.
+ */
 final class ReadOnlyFiles extends NIOSequentialFileFactory {
     private final Path directory;
 

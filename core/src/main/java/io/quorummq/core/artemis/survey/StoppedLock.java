@@ -12,7 +12,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps a stopped broker from starting while its files are read: it wants the locks for itself. Nothing is written for that. */
+/**
+ * Prevents a stopped broker from starting while its files are read, by holding shared locks on the files that the
+ * broker locks exclusively. Nothing is written.
+ */
 public final class StoppedLock implements AutoCloseable {
     private static final List<String> NAMES = List.of("server.lock", "serverlock.0", "serverlock.1", "serverlock.2");
 
@@ -21,9 +24,9 @@ public final class StoppedLock implements AutoCloseable {
     private StoppedLock() {}
 
     /**
-     * To be closed when the files have been read.
+     * Acquires the locks. The result must be closed when the files have been read.
      *
-     * @throws ConfigurationException if the broker runs
+     * @throws ConfigurationException if the broker is running
      */
     public static StoppedLock of(OldBroker broker) throws IOException {
         var held = new StoppedLock();
@@ -50,7 +53,7 @@ public final class StoppedLock implements AutoCloseable {
         }
     }
 
-    /** Shared, which a file that is open for reading alone allows. */
+    /** Tries to take a shared lock, which is possible on a file that is open only for reading. */
     private static @Nullable FileLock tryLock(FileChannel channel) throws IOException {
         try {
             return channel.tryLock(0, Long.MAX_VALUE, true);

@@ -5,14 +5,15 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What an old broker left, counted message by message.
+ * An exact inventory of the data of a source broker.
  *
- * @param paged messages on pages
- * @param large messages in files of their own
- * @param scheduled messages that are due later
- * @param prepared transactions that were prepared, and neither committed nor rolled back
- * @param duplicateIds remembered, to refuse what is sent twice
- * @param settings how many there are of each kind that were made while the broker ran; they win over {@code broker.xml}
+ * @param paged the number of paged messages
+ * @param large the number of large messages, which are stored in separate files
+ * @param scheduled the number of messages that are due later
+ * @param prepared the number of transactions that were prepared but neither committed nor rolled back
+ * @param duplicateIds the number of IDs stored for duplicate detection
+ * @param settings the number of settings of each kind that were created at runtime; they override
+ *     {@code broker.xml}
  */
 public record Survey(
         List<OldQueue> queues,
@@ -22,10 +23,10 @@ public record Survey(
         int prepared,
         long duplicateIds,
         Map<String, Integer> settings) {
-    /** The kind of setting that only one of Artemis' own security managers understands. */
+    /** The kind of setting that only one of Artemis' own security managers can use. */
     public static final String USERS = "users";
 
-    /** Copies the lists. */
+    /** Makes defensive copies of the collections. */
     public Survey {
         queues = List.copyOf(queues);
         settings = Map.copyOf(settings);

@@ -10,7 +10,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
 
-/** Counts what lies in the directories of a stopped broker, and finds what is missing there. */
+/** Counts the contents of a stopped broker's directories and detects missing data. */
 public final class Surveyor {
     private final OldBroker broker;
     private final long now;
@@ -20,7 +20,11 @@ public final class Surveyor {
     private long large;
     private long scheduled;
 
-    /** @param clock tells which messages are due later */
+    /**
+     * Creates a scanner for the broker.
+     *
+     * @param clock determines which messages are due later
+     */
     public Surveyor(OldBroker broker, InstantSource clock) {
         this.broker = broker;
         this.now = clock.millis();
@@ -29,7 +33,7 @@ public final class Surveyor {
     /**
      * Reads both journals and all pages.
      *
-     * @throws ConfigurationException if something is damaged or missing
+     * @throws ConfigurationException if data is damaged or missing
      */
     public Survey survey() throws IOException {
         var bindings = Bindings.read(broker.bindings());
@@ -50,7 +54,10 @@ public final class Surveyor {
                 queues, paged, large, scheduled, journal.prepared(), journal.duplicateIds(), bindings.settings());
     }
 
-    /** After a crash what the broker noted of its pages may be old. */
+    /**
+     * Throws if paged messages are missing. A shortfall is tolerated after a crash, because the stored count may be
+     * stale.
+     */
     private void requirePages(QueueConfiguration queue, long found, long noted) throws IOException {
         if (found < noted && (!Files.isDirectory(broker.paging()) || !broker.hasCrashed())) {
             throw Damage.missingPages(queue.getName().toString(), broker.paging(), noted, found);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** What lies in the directories of an Artemis broker that was stopped; reads them, and writes nothing there. */
+/** Inspects the directories of a stopped Artemis broker without writing to them. */
 @NullMarked
 package io.quorummq.core.artemis.survey;
 

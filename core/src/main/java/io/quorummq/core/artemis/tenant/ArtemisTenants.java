@@ -24,10 +24,10 @@ import org.apache.activemq.artemis.core.postoffice.Binding;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 
 /**
- * Makes, limits, counts and deletes the tenants of an engine.
+ * Creates and deletes the tenants of an engine, sets their limits and reports their usage.
  *
- * @param operators whether the credential of an id manages the whole broker
- * @param control where queues are made and deleted, one after the other
+ * @param operators tests whether the credential with a given ID may manage the whole broker
+ * @param control the executor on which queues are created and deleted sequentially
  */
 public record ArtemisTenants(
         ActiveMQServer server,
@@ -40,7 +40,7 @@ public record ArtemisTenants(
         implements Tenants {
     private static final int TENANTS_MAX = 1000;
 
-    /** The broker and its clients begin names of their own with these. */
+    /** The name prefixes that the broker and its clients use for their own purposes. */
     private static final List<String> RESERVED = List.of(
             "quorummq", "activemq", "jms", "dlq", "exp", "expiryqueue", "virtualtopic", "consumer", "nondurable");
 
@@ -103,7 +103,8 @@ public record ArtemisTenants(
         return control.call(() -> {
             requireUpgrade(tenant.name());
             var queues = new DeadLetterQueues(server, tenant.name());
-            // Artemis makes queues under this lock: none comes up between the look and the change of owner
+            // Artemis creates queues under this lock, so no queue can appear between the check and the change of
+            // ownership.
             synchronized (server.getPostOffice()) {
                 requireFree(tenant.name());
                 engine.store(new Tenant(tenant.name(), tenant.limits(), clock.millis()));

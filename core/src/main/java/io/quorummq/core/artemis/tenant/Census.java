@@ -15,7 +15,10 @@ import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerBindingPlugi
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps up with what each tenant has: limits are checked on network threads, which cannot walk over all queues for it. */
+/**
+ * Tracks the addresses and bindings of each tenant incrementally. Limits are checked on network threads, which cannot
+ * afford to iterate over all queues.
+ */
 final class Census implements ActiveMQServerAddressPlugin, ActiveMQServerBindingPlugin {
     private final ActiveMQServer server;
     private final Owners owners;
@@ -26,7 +29,10 @@ final class Census implements ActiveMQServerAddressPlugin, ActiveMQServerBinding
         this.owners = owners;
     }
 
-    /** Once all tenants are known: what was loaded before them has been taken for the default tenant's. */
+    /**
+     * Rebuilds the counts once all tenants are known. Everything that was loaded before then was attributed to the
+     * default tenant.
+     */
     void recount() {
         holdings.clear();
         server.getPostOffice().getAddresses().stream()

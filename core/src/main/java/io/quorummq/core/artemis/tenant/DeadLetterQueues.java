@@ -8,7 +8,7 @@ import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.settings.impl.AddressSettings;
 
-/** Each tenant's own {@code DLQ} and {@code ExpiryQueue}. */
+/** Manages a tenant's own {@code DLQ} and {@code ExpiryQueue}. */
 record DeadLetterQueues(ActiveMQServer server, TenantName tenant) {
     private SimpleString dead() {
         return SimpleString.of(tenant.addressOf("DLQ"));
@@ -22,13 +22,15 @@ record DeadLetterQueues(ActiveMQServer server, TenantName tenant) {
         return name.equals(dead()) || name.equals(expired());
     }
 
-    /** What matches all addresses of the tenant, and not the address that is its bare name. */
+    /**
+     * Returns the pattern that matches all addresses of the tenant, but not the address that equals the tenant's name.
+     */
     String match() {
         var wildcards = server.getConfiguration().getWildcardConfiguration();
         return tenant.addressOf(wildcards.getSingleWord() + "." + wildcards.getAnyWords());
     }
 
-    /** Has them take what these addresses give up. */
+    /** Routes the dead-lettered and expired messages of the matching addresses to these queues. */
     void serve(String match) {
         var settings = new AddressSettings()
                 .setDeadLetterAddress(dead())

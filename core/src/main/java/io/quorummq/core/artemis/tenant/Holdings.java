@@ -12,7 +12,7 @@ import org.apache.activemq.artemis.core.postoffice.Binding;
 import org.apache.activemq.artemis.core.server.Queue;
 import org.apache.activemq.artemis.core.server.impl.AddressInfo;
 
-/** The addresses of one tenant, and what is bound to them, as {@link Census} tells it. */
+/** The addresses of one tenant and their bindings, kept up to date by {@link Census}. */
 final class Holdings {
     private final DeadLetterQueues deadLetters;
     private final Set<SimpleString> addresses = ConcurrentHashMap.newKeySet();
@@ -25,7 +25,7 @@ final class Holdings {
         this.deadLetters = deadLetters;
     }
 
-    /** A new one, or one whose routing types have changed. */
+    /** Records a new address, or one whose routing types have changed. */
     void put(AddressInfo address) {
         var name = address.getName();
         var notifications = deadLetters.server().getConfiguration().getManagementNotificationAddress();
@@ -54,7 +54,7 @@ final class Holdings {
         }
     }
 
-    /** A queue may have become a subscription, or the other way round. */
+    /** Reclassifies a binding, because a queue may have become a subscription or vice versa. */
     synchronized void update(SimpleString name) {
         var binding = bindings.get(name);
         if (binding != null) {
@@ -90,7 +90,7 @@ final class Holdings {
         return subscriptions.size();
     }
 
-    /** Asks each queue. */
+    /** Returns the total number of messages, querying every queue. */
     long messages() {
         return bindings.values().stream()
                 .filter(binding -> !InternalQueues.DELAY.include(binding.getUniqueName()))

@@ -8,9 +8,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import org.apache.activemq.artemis.core.config.WildcardConfiguration;
 
-/** Whose an address is: that of the tenant that its first word names, if there is one, else the default tenant's. */
+/**
+ * Resolves the tenant that owns an address. This is the tenant named by the first word of the address if that tenant
+ * exists, and otherwise the default tenant.
+ */
 public final class Owners {
-    /** A UUID, or OpenWire's form. Artemis lets that begin with anything; here it becomes a match of settings, which is a pattern. */
+    /**
+     * Matches a UUID or an OpenWire temporary name. Artemis allows any prefix in the latter, but it is restricted here
+     * because the name is used as an address-settings match, which is a pattern.
+     */
     private static final Pattern RANDOM =
             Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}|ID:[\\w.-]{1,300}:\\d+:\\d+");
 
@@ -25,24 +31,26 @@ public final class Owners {
         return tenants.contains(named) ? named : temporary.getOrDefault(address, TenantName.DEFAULT);
     }
 
-    /** Whether there is another tenant than the default one. */
+    /** Returns whether any tenant other than the default tenant exists. */
     public boolean areSeveral() {
         return !tenants.isEmpty();
     }
 
-    /** Whether clients make up such names, for what lasts as long as their connection. */
+    /**
+     * Returns whether the name has a form that clients generate for destinations that last as long as their connection.
+     */
     public static boolean isRandom(String name) {
         return RANDOM.matcher(name).matches();
     }
 
-    /** Whether an address begins with a wildcard, and so stands for addresses of every tenant. */
+    /** Returns whether the address begins with a wildcard and therefore matches addresses of every tenant. */
     public static boolean spansAll(String address, WildcardConfiguration wildcards) {
         return address.startsWith(wildcards.getAnyWordsString()) || address.startsWith(wildcards.getSingleWordString());
     }
 
-    /** What the broker calls the queue that a client of this tenant names so. */
+    /** Returns the broker's name for a queue that a client of this tenant refers to by the given name. */
     public static String queueOf(TenantName tenant, String name) {
-        // Artemis cuts off what stands before :: each time it copies a name
+        // Artemis strips everything before "::" each time it copies a name.
         return tenant.isDefault() || isRandom(name)
                 ? name
                 : tenant.addressOf(tenant.nameOf(name).replace("::", ":_"));

@@ -8,11 +8,17 @@ import java.time.Duration;
 import java.util.List;
 import org.apache.activemq.artemis.api.core.Message;
 
-/** The rates that bind a sender of JMS or AMQP at one address: its tenant's and its queue's, as far as they are set. */
+/**
+ * The rate limits that apply to a JMS or AMQP producer on one address: those of its tenant and of its queue, if they
+ * are set.
+ */
 public record SendRates(List<RateLimiter> limiters) {
     public static final SendRates NONE = new SendRates(List.of());
 
-    /** A sender uses up the credit that it has; it is refused only when it is so far ahead. */
+    /**
+     * How far a producer may run ahead of its rate before it is rejected. This lets it use up the credit that it
+     * already has.
+     */
     private static final Duration DEBT_MAX = Duration.ofSeconds(2);
 
     private static final int GRANTS_A_SECOND = 20;
@@ -21,20 +27,23 @@ public record SendRates(List<RateLimiter> limiters) {
         return !limiters.isEmpty();
     }
 
-    /** Counts a message, or refuses it. */
+    /** Counts a message against the rate limits, or rejects it. */
     public void admit(Message message) {
         limiters.forEach(limiter -> limiter.admit(Traffic.SEND, DEBT_MAX));
         limiters.forEach(limiter -> limiter.sent(message::getWholeMessageSize));
     }
 
-    /** How long more credit is withheld; then it is to be asked again, since limits may have changed. */
+    /**
+     * Returns how long to withhold further credit. The caller must ask again afterwards, because the limits may have
+     * changed.
+     */
     public Duration pause() {
         return Duration.ofNanos(Math.min(
                 DEBT_MAX.toNanos(),
                 limiters.stream().mapToLong(RateLimiter::nanosUntilFree).max().orElse(0)));
     }
 
-    /** For how many messages of this size a sender gets credit at a time. */
+    /** Returns the number of messages of this size for which a producer is granted credit at a time. */
     public long credit(long size) {
         return Math.max(
                 1,

@@ -21,7 +21,7 @@ import org.apache.activemq.artemis.core.server.impl.AddressInfo;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerAddressPlugin;
 import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerBasePlugin;
 
-/** Knows the tenants while this node leads, and refuses what one has no room for. */
+/** Manages the tenants while this node is the leader, and rejects operations that exceed a tenant's limits. */
 public final class TenantEngine implements EnginePart, ActiveMQServerAddressPlugin {
     private final ActiveMQServer server;
     private final Owners owners;
@@ -42,13 +42,15 @@ public final class TenantEngine implements EnginePart, ActiveMQServerAddressPlug
         put(new Tenant(TenantName.DEFAULT, Map.of()));
     }
 
-    /** The census first: it asks whose a removed address was. */
+    /**
+     * Returns the plugins, with the resource tracker first because it needs to resolve the owner of a removed address.
+     */
     @Override
     public List<ActiveMQServerBasePlugin> plugins() {
         return List.of(census, this);
     }
 
-    /** Before the first queue is made, which asks whose it is. */
+    /** Reads the stored tenants. Must run before the first queue is created, because each queue looks up its tenant. */
     private void read() {
         if (!isRead) {
             isRead = true;
@@ -69,7 +71,10 @@ public final class TenantEngine implements EnginePart, ActiveMQServerAddressPlug
         deadLetterQueues().forEach(queues -> queues.serve(queues.match()));
     }
 
-    /** The last leader may have ended between a tenant and its queues. */
+    /**
+     * Creates missing dead-letter queues. The previous leader may have stopped after storing a tenant but before
+     * creating its queues.
+     */
     @Override
     public void start() {
         try {
@@ -96,7 +101,7 @@ public final class TenantEngine implements EnginePart, ActiveMQServerAddressPlug
         return usages;
     }
 
-    /** Refuses with 4000/10110 a tenant that does not exist. */
+    /** Returns the tenant's usage, or fails with error 4000/10110 if the tenant does not exist. */
     public TenantUsage of(TenantName name) {
         var usage = usages.get(name);
         if (usage == null) {
@@ -105,7 +110,7 @@ public final class TenantEngine implements EnginePart, ActiveMQServerAddressPlug
         return usage;
     }
 
-    /** Of the tenant that has this address. */
+    /** Returns the usage of the tenant that owns the address. */
     public TenantUsage at(SimpleString address) {
         read();
         return of(owners.of(address.toString()));
@@ -124,7 +129,7 @@ public final class TenantEngine implements EnginePart, ActiveMQServerAddressPlug
         census.forget(name);
     }
 
-    /** Refuses a new queue or subscription that exceeds a limit of its tenant or of the broker, or whose topic does. */
+    /** Rejects a new queue or subscription if it, or its topic, would exceed a limit of its tenant or of the broker. */
     public void requireRoom(QueueConfiguration queue) {
         var usage = at(queue.getAddress());
         if (server.locateQueue(queue.getName()) != null) {
@@ -159,7 +164,7 @@ public final class TenantEngine implements EnginePart, ActiveMQServerAddressPlug
         queueLimit.requireRoomAt(topic, CmqError.TOO_MANY_SUBSCRIPTIONS);
     }
 
-    /** Artemis tells no plugin of this. */
+    /** Records a queue update. This must be called explicitly, because Artemis has no plugin callback for it. */
     public void afterUpdateQueue(Queue queue) {
         census.afterUpdateQueue(queue);
     }
@@ -168,7 +173,10 @@ public final class TenantEngine implements EnginePart, ActiveMQServerAddressPlug
         return census.of(name);
     }
 
-    /** Gives a tenant an address of a random name that does not exist yet, until it is removed; answers whether it did. */
+    /**
+     * Assigns a generated address that does not exist yet to the tenant, until the address is removed. Returns whether
+     * it was assigned.
+     */
     public boolean claim(SimpleString address, TenantName tenant) {
         var name = address.toString();
         var isClaimed = !tenant.isDefault()
@@ -181,7 +189,7 @@ public final class TenantEngine implements EnginePart, ActiveMQServerAddressPlug
         return isClaimed;
     }
 
-    /** Ends a claim, unless the address is there. */
+    /** Releases the claim on an address, unless the address exists. */
     public void release(SimpleString address) {
         if (server.getAddressInfo(address) == null && owners.release(address.toString())) {
             server.getAddressSettingsRepository().removeMatch(address.toString());

@@ -12,7 +12,10 @@ import java.util.StringJoiner;
 import java.util.function.Supplier;
 import org.apache.activemq.artemis.core.persistence.StorageManager;
 
-/** The stored form of tenants: the number of the format, then {@code created=MILLIS}, then {@code maxQps=100} for each limit, with blanks between. */
+/**
+ * Stores tenants as text records. A record consists of the format number, {@code created=MILLIS} and one entry such as
+ * {@code maxQps=100} per limit, separated by spaces.
+ */
 final class TenantRecords {
     private static final String FORMAT = "1";
     private static final String CREATED = "created";
@@ -58,7 +61,7 @@ final class TenantRecords {
         records.store(tenant.name().value(), words.toString());
     }
 
-    /** Durable on return, which a deletion alone is not. */
+    /** Deletes a tenant durably. A tombstone is stored first, because a deletion alone is not durable on return. */
     void delete(TenantName name) throws Exception {
         records.store(name.value(), ENDED);
         records.delete(name.value());

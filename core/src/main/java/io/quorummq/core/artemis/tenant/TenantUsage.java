@@ -15,7 +15,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.activemq.artemis.core.server.Queue;
 
-/** What one tenant uses of this leader, against its limits. */
+/** Tracks one tenant's resource usage on this leader against the tenant's limits. */
 public final class TenantUsage {
     private final HiddenTotals hidden;
     private final RateLimiter rate;
@@ -54,7 +54,7 @@ public final class TenantUsage {
         return rate;
     }
 
-    /** Where its queues count their leases. */
+    /** Returns the totals in which the tenant's queues count their leases. */
     public HiddenTotals hidden() {
         return hidden;
     }
@@ -63,7 +63,7 @@ public final class TenantUsage {
         return tenant.limit(Quota.LEASED) - hidden.leased();
     }
 
-    /** Its queues that can delay messages; their factory keeps this up to date. */
+    /** Returns the tenant's queues that can delay messages. The queue factory keeps this set up to date. */
     public Set<Queue> queues() {
         return queues;
     }
@@ -72,12 +72,15 @@ public final class TenantUsage {
         return queues.stream().mapToLong(Queue::getScheduledCount).sum();
     }
 
-    /** Refuses so many more delayed messages if they do not fit. */
+    /** Throws if the given number of additional delayed messages would exceed the tenant's limit. */
     public void requireRoomForDelayed(int more) {
         require(Quota.DELAYED, () -> delayed() + more);
     }
 
-    /** Counts a connection or a receive that waits, unless it is counted already; refuses one too many. */
+    /**
+     * Counts a connection or a long-polling receive unless it is already counted. Throws if that would exceed the
+     * connection limit.
+     */
     public synchronized void connect(Object connection) {
         if (!connections.contains(connection)) {
             require(Quota.CONNECTIONS, () -> connections() + 1);
@@ -85,7 +88,7 @@ public final class TenantUsage {
         }
     }
 
-    /** Counts a call as a connection for as long as it lasts, if it may wait. */
+    /** Runs a call and, if the call may wait, counts it as a connection until it completes. */
     public <T> CompletableFuture<T> waiting(Duration wait, Supplier<CompletableFuture<T>> call) {
         if (wait.isZero()) {
             return call.get();
@@ -110,7 +113,11 @@ public final class TenantUsage {
         return connections.size();
     }
 
-    /** @param wanted counted only where there is a limit */
+    /**
+     * Throws if the quota would be exceeded.
+     *
+     * @param wanted supplies the resulting usage; evaluated only if a limit is set
+     */
     void require(Quota quota, LongSupplier wanted) {
         var now = tenant;
         if (now.limit(quota) != Quota.NONE && wanted.getAsLong() > now.limit(quota)) {

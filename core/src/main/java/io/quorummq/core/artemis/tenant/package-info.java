@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** Which tenant has which address in the engine, and how much it uses. */
+/** Maps the engine's addresses to tenants and tracks each tenant's resource usage. */
 @NullMarked
 package io.quorummq.core.artemis.tenant;
 

@@ -27,7 +27,7 @@ import org.apache.activemq.artemis.api.core.RoutingType;
 import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.Queue;
 
-/** The CMQ rules' topics, on the addresses of an embedded Artemis server. */
+/** Implements CMQ topics on the addresses of an embedded Artemis server. */
 public final class ArtemisTopics implements TopicBroker {
     private final ActiveMQServer server;
     private final TopicCatalog catalog;
@@ -38,7 +38,11 @@ public final class ArtemisTopics implements TopicBroker {
     private final InstantSource clock;
     private final Calls control;
 
-    /** @param control runs changes, which wait for the disk, one after the other */
+    /**
+     * Creates the topic broker.
+     *
+     * @param control runs changes sequentially; they block on disk writes
+     */
     public ArtemisTopics(
             ActiveMQServer server,
             TopicEngine engine,
@@ -166,7 +170,7 @@ public final class ArtemisTopics implements TopicBroker {
         return publisher.publish(topic.name(), messages);
     }
 
-    /** As it is stored. */
+    /** Returns the current time with the millisecond precision in which it is stored. */
     private Instant now() {
         return Instant.ofEpochMilli(clock.millis());
     }

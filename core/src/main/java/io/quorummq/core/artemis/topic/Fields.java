@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A stored record: names, each with its texts. Whoever reads one passes over names that it does not know, and takes what is missing for
- * what held before there was such a name.
+ * A stored record that maps field names to lists of strings. Readers ignore unknown fields, and treat a missing field
+ * as the behavior from before that field was introduced.
  */
 final class Fields {
     private static final JsonFactory JSON = new JsonFactory();
@@ -49,7 +49,7 @@ final class Fields {
         return put(name, List.of(value));
     }
 
-    /** Nothing, where there are no values. */
+    /** Adds a field, unless there are no values. */
     Fields put(String name, List<String> values) {
         if (!values.isEmpty()) {
             texts.put(name, values);
@@ -78,7 +78,7 @@ final class Fields {
         return Instant.ofEpochMilli(Long.parseLong(get(name)));
     }
 
-    /** As it is stored. */
+    /** Returns the record in its stored JSON form. */
     @Override
     public String toString() {
         var text = new StringWriter();
@@ -93,7 +93,7 @@ final class Fields {
             }
             json.writeEndObject();
         } catch (IOException e) {
-            throw new IllegalStateException(e); // nothing is written but memory
+            throw new IllegalStateException(e); // Cannot happen, because the output is in memory.
         }
         return text.toString();
     }

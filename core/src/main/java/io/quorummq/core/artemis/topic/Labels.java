@@ -9,20 +9,22 @@ import java.util.Map;
 import java.util.Optional;
 import org.apache.activemq.artemis.api.core.Message;
 
-/** What subscriptions filter by, as every protocol sees it in a message: two text properties. */
+/**
+ * The tags and routing key by which subscriptions filter a message. Every protocol sees them as two string properties.
+ */
 public record Labels(List<String> tags, Optional<String> routingKey) {
-    /** Holds the tags, joined by commas. */
+    /** The property that holds the comma-separated tags. */
     static final String TAGS = "CMQ_TAGS";
 
     static final String ROUTING_KEY = "CMQ_ROUTING_KEY";
 
-    /** Those of a message, whoever sent it: they need not be what CMQ allows. */
+    /** Returns the labels of a message from any protocol. They do not necessarily satisfy CMQ's constraints. */
     public static Labels of(Message message) {
         var tags = text(message, TAGS);
         return new Labels(tags.map(joined -> List.of(joined.split(","))).orElse(List.of()), text(message, ROUTING_KEY));
     }
 
-    /** The properties of a message that is published. */
+    /** Returns the label properties for a published message. */
     static Map<String, Object> properties(PublishedMessage message) {
         var properties = new LinkedHashMap<String, Object>();
         if (!message.tags().values().isEmpty()) {

@@ -8,9 +8,15 @@ import org.apache.activemq.artemis.api.core.SimpleString;
 import org.apache.activemq.artemis.core.filter.Filter;
 import org.apache.activemq.artemis.selector.filter.Filterable;
 
-/** The filter of a subscription, as Artemis asks it; can be changed while messages pass. */
+/**
+ * Adapts the filter of a subscription to Artemis' filter interface. The filter can be changed while messages are being
+ * routed.
+ */
 final class MessageFilter implements Filter {
-    /** Artemis stores a text, and cannot say what a routing key matches. */
+    /**
+     * A placeholder for the filter string that Artemis stores, because its selector syntax cannot express routing key
+     * matching.
+     */
     private static final SimpleString TEXT = SimpleString.of("TRUE");
 
     private volatile SubscriptionFilter rule;
@@ -19,7 +25,7 @@ final class MessageFilter implements Filter {
         this.rule = rule;
     }
 
-    /** Has this decide from now on. */
+    /** Replaces the filter for all later messages. */
     void change(SubscriptionFilter other) {
         rule = other;
     }

@@ -17,7 +17,9 @@ import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerMessagePlugi
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.jspecify.annotations.Nullable;
 
-/** What binds JMS and AMQP publishers of a topic that has subscriptions of CMQ callers; on other topics they are free. */
+/**
+ * Enforces the rules for JMS and AMQP publishers on a topic that has CMQ subscriptions. Other topics are not affected.
+ */
 final class PublishRules implements ActiveMQServerMessagePlugin {
     private final Subscribers subscribers;
     private final SendLimits limits;
@@ -29,7 +31,7 @@ final class PublishRules implements ActiveMQServerMessagePlugin {
         this.clock = clock;
     }
 
-    /** Refuses what a queue has no room for, before any copy is made. */
+    /** Rejects a message for which a subscribed queue has no capacity, before any copy is made. */
     @Override
     public void beforeSend(
             ServerSession session, @Nullable Transaction tx, Message message, boolean direct, boolean noAutoCreateQueue)
@@ -45,7 +47,7 @@ final class PublishRules implements ActiveMQServerMessagePlugin {
             SendTransaction.fail(session, tx, refusal);
             throw refusal;
         }
-        // the publisher's own clock may be days behind, and subscriptions keep a message for one
+        // The publisher's clock may be days behind, and subscriptions retain a message for only one day.
         MessageMapper.stamp(message, clock.millis());
         if (!message.isDurable() && !limits.storesAsSent(topic.toString())) {
             DurableForm.give(message);

@@ -20,7 +20,10 @@ import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.impl.RoutingContextImpl;
 import org.apache.activemq.artemis.core.transaction.impl.TransactionImpl;
 
-/** Publishes what CMQ callers say: every subscription gets its copies, or none does, and the answer comes when they are durable. */
+/**
+ * Publishes the messages of CMQ callers atomically: either every subscription gets its copies or none does. The result
+ * completes when the copies are durable.
+ */
 final class Publisher {
     private final ActiveMQServer server;
     private final Subscribers subscribers;
@@ -50,7 +53,8 @@ final class Publisher {
                     route(message, tx);
                 }
             } catch (Exception e) {
-                tx.rollback(); // else what was routed before stays charged to its addresses
+                // Otherwise, the messages routed so far would keep counting toward the sizes of their addresses.
+                tx.rollback();
                 throw e;
             }
             tx.commit();
@@ -75,7 +79,10 @@ final class Publisher {
                 clock.millis());
     }
 
-    /** What Artemis answers does not tell: it takes a message for lost that forwarders alone have taken. */
+    /**
+     * Routes a message to the topic. The routing result is ignored, because Artemis reports a message as unrouted if
+     * only forwarders accepted it.
+     */
     private void route(Message message, TransactionImpl tx) throws Exception {
         var stored = LargeServerMessageImpl.checkLargeMessage(message, server.getStorageManager());
         var toTopic = new RoutingContextImpl(tx).setRoutingType(RoutingType.MULTICAST);

@@ -19,8 +19,8 @@ import org.apache.activemq.artemis.core.server.transformer.Transformer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts a copy of what is published to a topic into a queue. Artemis' own diverts know text filters alone, and take a queue and a topic
- * of one name for the same.
+ * Copies each message that is published to a topic into a queue. Artemis' own diverts support only text filters and
+ * cannot distinguish a queue from a topic of the same name.
  */
 final class QueueForwarder implements Divert {
     private final ActiveMQServer server;
@@ -45,7 +45,7 @@ final class QueueForwarder implements Divert {
         this.filter = filter;
     }
 
-    /** In the transaction of the publish, if it has one. */
+    /** Routes a copy of the message to the queue, in the publisher's transaction if there is one. */
     @Override
     public void route(Message message, RoutingContext context) throws Exception {
         context.setReusable(false);
@@ -60,23 +60,27 @@ final class QueueForwarder implements Divert {
         copy.removeExtraBytesProperty(Message.HDR_ROUTE_TO_IDS);
         MessageMapper.stamp(copy, clock.millis());
         if (message.isDurable() && !copy.isDurable()) {
-            DurableForm.give(copy); // a large one is read from its sender's bytes again
+            // The copy of a large message is decoded again from the bytes that its producer sent.
+            DurableForm.give(copy);
         }
         copy.reencode();
         var toQueue = new RoutingContextImpl(context.getTransaction()).setRoutingType(RoutingType.ANYCAST);
         toQueue.setReusable(false);
-        // two topics may feed one queue: each copy is a message of its own, whatever id its sender gave
+        // Two topics may feed one queue, and each copy is a separate message regardless of the producer's duplicate ID.
         toQueue.setDuplicateDetection(false);
         server.getPostOffice().route(copy, toQueue, false);
     }
 
-    /** Whether a message that does not say what it is for can only be for the topic. */
+    /**
+     * Returns whether the message has no routing type and can only be meant for the topic, because the address has no
+     * queue.
+     */
     private boolean isForTopicAlone(RoutingContext context) throws Exception {
         return context.getRoutingType() == null
                 && server.getPostOffice().getDirectBindings(topic).stream().noneMatch(Subscribers::isQueue);
     }
 
-    /** Artemis takes away a queue that it made by itself, when nobody uses it. */
+    /** Re-creates the target queue if it is missing. Artemis deletes an auto-created queue when it is unused. */
     private void makeAgain(SimpleString target) throws Exception {
         if (server.locateQueue(target) == null) {
             server.createQueue(QueueAddress.queue(target), true);

@@ -20,7 +20,7 @@ import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.Queue;
 import org.jspecify.annotations.Nullable;
 
-/** Who gets what is published to a topic: asked before anything is sent, so that no copy is lost in silence. */
+/** Checks the subscribers of a topic before anything is published, so that no copy is lost silently. */
 final class Subscribers {
     private final ActiveMQServer server;
     private final QueueLookup lookup;
@@ -34,7 +34,10 @@ final class Subscribers {
         this.clock = clock;
     }
 
-    /** Whether a message of this kind gets to subscriptions of CMQ callers, should it match; one of no kind is for the queue of that name. */
+    /**
+     * Returns whether a message with this routing type would reach CMQ subscriptions if it matched their filters. A
+     * message without a routing type goes to the queue of the same name, if there is one.
+     */
     boolean haveSubscriptions(SimpleString address, @Nullable RoutingType kind) throws ActiveMQException {
         if (kind == RoutingType.ANYCAST) {
             return false;
@@ -48,7 +51,7 @@ final class Subscribers {
         return binding.getBindable() instanceof QueueForwarder || InternalQueues.PUSH.include(binding.getUniqueName());
     }
 
-    /** Refuses messages that have no subscriber, be it of JMS. */
+    /** Rejects the messages if any of them matches no subscriber. JMS subscribers count too. */
     void require(SimpleString topic, List<Message> messages) throws ActiveMQException {
         var subscribers = of(topic);
         if (subscribers.isEmpty()) {
@@ -60,7 +63,7 @@ final class Subscribers {
         }
     }
 
-    /** Refuses more messages than one of the queues has room for that get a copy. */
+    /** Rejects the messages if any queue that would get copies has no capacity for them. */
     void requireRoom(SimpleString topic, List<Message> messages) throws ActiveMQException {
         for (var subscriber : of(topic)) {
             if (subscriber.getBindable() instanceof QueueForwarder forwarder
@@ -95,7 +98,10 @@ final class Subscribers {
         return subscriber.getFilter() == null || subscriber.getFilter().match(message);
     }
 
-    /** Which shares its address with the topic, and gets nothing that is published. */
+    /**
+     * Returns whether the binding is an anycast queue, which shares its address with the topic but receives no
+     * published messages.
+     */
     static boolean isQueue(Binding binding) {
         return binding.getBindable() instanceof Queue queue && queue.getRoutingType() == RoutingType.ANYCAST;
     }

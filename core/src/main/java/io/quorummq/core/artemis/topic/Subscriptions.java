@@ -28,8 +28,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The subscriptions of CMQ callers, each a binding of its topic's address: a forwarder to a queue, or the queue of what is to be pushed.
- * A record is stored after the queue and ended before it, so that one without a record is a leftover.
+ * Manages CMQ subscriptions. Each is a binding on its topic's address: either a forwarder to a queue or a queue of
+ * messages to push. A subscription's record is stored after its push queue is created and deleted before that queue, so
+ * a push queue without a record is a leftover.
  */
 final class Subscriptions {
     private static final Logger LOG = LoggerFactory.getLogger(Subscriptions.class);
@@ -48,7 +49,9 @@ final class Subscriptions {
         this.clock = clock;
     }
 
-    /** To be called before the queues are made, which ask for their filters. */
+    /**
+     * Reads the stored subscriptions. Must be called before the queues are created, because they look up their filters.
+     */
     void read() {
         records.subscriptions().forEach(this::put);
     }
@@ -67,22 +70,22 @@ final class Subscriptions {
         }
     }
 
-    /** What decides about this queue, if it is that of a subscription. */
+    /** Returns the filter for the queue if it is the push queue of a subscription. */
     Optional<Filter> filterOf(SimpleString queue) {
         return InternalQueues.PUSH.id(queue).map(bound::get).map(Bound::filter);
     }
 
-    /** That of this id. */
+    /** Returns the subscription with the given ID. */
     Optional<Subscription> find(String id) {
         return Optional.ofNullable(bound.get(id)).map(Bound::subscription);
     }
 
-    /** All, in no order. */
+    /** Returns all subscriptions in no particular order. */
     Stream<Subscription> all() {
         return bound.values().stream().map(Bound::subscription);
     }
 
-    /** Ordered by name. */
+    /** Returns the subscriptions of a topic, ordered by name. */
     List<Subscription> of(TopicName topic) {
         return all().filter(subscription -> subscription.topic().equals(topic))
                 .sorted(Comparator.comparing(
@@ -90,7 +93,10 @@ final class Subscriptions {
                 .toList();
     }
 
-    /** Gets messages before it is stored; but nobody has been told yet that there is one. */
+    /**
+     * Binds and stores a subscription. It receives messages before it is stored, which is harmless because its creation
+     * has not been confirmed yet.
+     */
     void add(Subscription subscription) throws Exception {
         bind(put(subscription));
         records.store(subscription);
@@ -122,7 +128,10 @@ final class Subscriptions {
                 .addBinding(new DivertBinding(server.getStorageManager().generateID(), topic, forwarder));
     }
 
-    /** Where {@code broker.xml} has what nobody gets be a dead letter: Artemis does not see that forwarders have taken it. */
+    /**
+     * Turns off dead-lettering of unrouted messages for the topic if {@code broker.xml} enables it, because Artemis
+     * treats a message that only forwarders accepted as unrouted.
+     */
     private void keepOutOfDeadLetters(String topic) {
         var settings = server.getAddressSettingsRepository();
         var known = settings.getMatch(topic);
@@ -135,7 +144,7 @@ final class Subscriptions {
         return SimpleString.of(FORWARDER + subscription.id());
     }
 
-    /** Replaces the one of the same id, whose target is of the same kind. */
+    /** Replaces the subscription with the same ID. The target must be of the same kind as before. */
     void change(Subscription changed) throws Exception {
         var now = bound.get(changed.id());
         if (now == null) {
@@ -165,14 +174,14 @@ final class Subscriptions {
         }
     }
 
-    /** Ends those that name this queue. */
+    /** Deletes the subscriptions that forward to the given queue. */
     void endThoseTo(SimpleString queue) {
         all().filter(subscription -> subscription.target() instanceof Target.OfQueue ofQueue
                         && QueueAddress.of(ofQueue.queue()).equals(queue))
                 .forEach(this::end);
     }
 
-    /** Ends those of the topic at this address. */
+    /** Deletes the subscriptions of the topic at the given address. */
     void endThoseOf(SimpleString address) {
         all().filter(subscription ->
                         TopicCatalog.addressOf(subscription.topic()).equals(address))
@@ -195,7 +204,7 @@ final class Subscriptions {
         }
     }
 
-    /** The queue of what is not pushed yet, of a subscription that is pushed. */
+    /** Returns the queue of messages waiting to be pushed, if the subscription is a push subscription. */
     Optional<GateQueue> queueOf(Subscription subscription) {
         return Optional.ofNullable(server.locateQueue(InternalQueues.PUSH.name(subscription.id())))
                 .filter(GateQueue.class::isInstance)

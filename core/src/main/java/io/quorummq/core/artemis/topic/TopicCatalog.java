@@ -24,7 +24,10 @@ import org.apache.activemq.artemis.core.server.impl.AddressInfo;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Which topics there are: the multicast addresses, whoever made them, and what CMQ callers said of some. */
+/**
+ * The catalog of topics. Every multicast address is a topic, regardless of how it was created, and some topics also
+ * have stored CMQ attributes.
+ */
 final class TopicCatalog {
     private static final Logger LOG = LoggerFactory.getLogger(TopicCatalog.class);
 
@@ -33,7 +36,7 @@ final class TopicCatalog {
     private final TenantEngine tenants;
     private final InstantSource clock;
     private final FeatureLevel level;
-    /** What is stored, by name. */
+    /** The stored topics, keyed by name. */
     private final Map<String, Topic> told = new ConcurrentHashMap<>();
 
     TopicCatalog(
@@ -49,7 +52,7 @@ final class TopicCatalog {
         this.level = level;
     }
 
-    /** Artemis has not looked for addresses yet that nobody uses. */
+    /** Loads the stored topics. This runs before Artemis' first scan for unused addresses. */
     void load() throws Exception {
         for (var topic : records.topics()) {
             told.put(topic.name().address(), topic);
@@ -61,7 +64,7 @@ final class TopicCatalog {
         return SimpleString.of(topic.address());
     }
 
-    /** Ordered by name. */
+    /** Returns all topics, ordered by name. */
     List<Topic> all() {
         return server.getPostOffice().getAddresses().stream()
                 .flatMap(address -> TopicName.at(address.toString()).stream())
@@ -71,7 +74,7 @@ final class TopicCatalog {
                 .toList();
     }
 
-    /** The topic of exactly this name, else the one that differs from it in case alone. */
+    /** Returns the topic with exactly this name, or else the one whose name differs only in case. */
     Optional<Topic> find(TopicName name) {
         return exact(name)
                 .or(() -> all().stream()
@@ -113,14 +116,17 @@ final class TopicCatalog {
         return store(new Topic(name, id, owner, maxMessageBytes, filterType, trace, now, now));
     }
 
-    /** Has a topic stay until somebody deletes it, also one that JMS made: it would go with its last subscriber. */
+    /**
+     * Stores the topic so that it exists until it is deleted explicitly. A topic that JMS created would otherwise be
+     * removed with its last subscriber.
+     */
     void keep(Topic topic) throws Exception {
         if (!isKept(addressOf(topic.name()))) {
             store(topic);
         }
     }
 
-    /** Whether a topic at this address stays although nobody uses it. */
+    /** Returns whether the topic at this address is stored and therefore remains when it is unused. */
     boolean isKept(SimpleString address) {
         return told.containsKey(address.toString());
     }
@@ -138,7 +144,10 @@ final class TopicCatalog {
         return topic;
     }
 
-    /** An older leader would publish past the subscriptions. */
+    /**
+     * Throws unless all nodes support topics, because a leader that runs an older version would bypass the
+     * subscriptions when publishing.
+     */
     private void requireAllToKnowTopics(TopicName name) {
         if (!level.allows(FeatureLevel.TOPICS)) {
             throw CmqError.PARAMETERS_ERROR.because(
@@ -149,7 +158,7 @@ final class TopicCatalog {
         }
     }
 
-    /** A queue may have the address as well. */
+    /** Ensures that the topic's multicast address exists permanently. A queue may share the address. */
     private void keepAddress(TopicName name) throws Exception {
         var address = addressOf(name);
         var known = server.getAddressInfo(address);
@@ -157,14 +166,14 @@ final class TopicCatalog {
             server.addAddressInfo(new AddressInfo(address, RoutingType.MULTICAST).setAutoCreated(false));
             return;
         }
-        known.setAutoCreated(false); // else Artemis takes it away when nobody uses it
+        known.setAutoCreated(false); // Otherwise, Artemis deletes the address when it is unused.
         var both = EnumSet.copyOf(known.getRoutingTypes());
         if (both.add(RoutingType.MULTICAST)) {
             server.updateAddressInfo(address, both);
         }
     }
 
-    /** Leaves the queue that has the same name. */
+    /** Deletes the topic but keeps a queue of the same name. */
     void delete(Topic topic) throws Exception {
         var address = addressOf(topic.name());
         var bindings = server.getPostOffice().getDirectBindings(address);
@@ -180,7 +189,7 @@ final class TopicCatalog {
         }
     }
 
-    /** To be called when the address is gone. */
+    /** Deletes the stored topic. Must be called after its address was removed. */
     void forget(SimpleString address) {
         var topic = told.remove(address.toString());
         if (topic != null) {

@@ -30,7 +30,7 @@ import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerQueuePlugin;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Has topics and subscriptions be there from the first message on, whichever node leads. */
+/** Restores topics and subscriptions on each new leader before the first message is accepted. */
 public final class TopicEngine implements EnginePart, ActiveMQServerQueuePlugin, ActiveMQServerAddressPlugin {
     private static final Logger LOG = LoggerFactory.getLogger(TopicEngine.class);
 
@@ -54,7 +54,7 @@ public final class TopicEngine implements EnginePart, ActiveMQServerQueuePlugin,
         this.rules = new PublishRules(subscribers, limits, clock);
     }
 
-    /** The topics as traces need them. */
+    /** Returns the view of the topics that message tracing needs. */
     public TracedTopics traced() {
         return new TopicsOfTraces(catalog, subscriptions);
     }
@@ -75,29 +75,34 @@ public final class TopicEngine implements EnginePart, ActiveMQServerQueuePlugin,
         return subscribers;
     }
 
-    /** Has an address that broker.xml declares stay that of a topic, if it is one: the file may know of the queue there alone. */
+    /**
+     * Adds the multicast routing type to an address declared in broker.xml if the address is a stored topic. The file
+     * may declare only the queue on that address.
+     */
     public void settle(AddressInfo declared) {
         if (catalog.isKept(declared.getName())) {
             declared.addRoutingType(RoutingType.MULTICAST);
         }
     }
 
-    /** The subscriptions of CMQ callers to all topics, in no order. */
+    /** Returns the CMQ subscriptions of all topics in no particular order. */
     public Stream<Subscription> all() {
         return subscriptions.all();
     }
 
-    /** The subscription of this id, as it is now. */
+    /** Returns the current state of the subscription with the given ID. */
     public Optional<Subscription> find(String id) {
         return subscriptions.find(id);
     }
 
-    /** The id of the credential that made a topic; empty for one of JMS or AMQP. */
+    /**
+     * Returns the ID of the credential that created the topic, or an empty string for a topic created over JMS or AMQP.
+     */
     public String ownerOf(TopicName topic) {
         return catalog.find(topic).map(Topic::owner).orElse("");
     }
 
-    /** What was not pushed yet, of a subscription that is pushed. */
+    /** Returns the queue of messages waiting to be pushed, if the subscription is a push subscription. */
     public Optional<GateQueue> queueOf(Subscription subscription) {
         return subscriptions.queueOf(subscription);
     }
@@ -131,7 +136,10 @@ public final class TopicEngine implements EnginePart, ActiveMQServerQueuePlugin,
         return List.of(rules, this);
     }
 
-    /** Ends the subscriptions that name the queue: they would have it made again. Asked last, so that nothing refuses the deletion. */
+    /**
+     * Deletes the subscriptions that forward to the queue, because they would re-create it. This plugin is called last,
+     * so no other plugin can still reject the deletion.
+     */
     @Override
     public void beforeDestroyQueue(
             Queue queue,
@@ -145,14 +153,17 @@ public final class TopicEngine implements EnginePart, ActiveMQServerQueuePlugin,
         }
     }
 
-    /** That of a topic which CMQ callers know: Artemis by itself leaves it, so that a manager has removed it. */
+    /**
+     * Deletes the topic and the subscriptions of a removed address. Artemis never auto-deletes the address of a stored
+     * topic, so an administrator must have removed it.
+     */
     @Override
     public void afterRemoveAddress(SimpleString address, AddressInfo removed) {
         subscriptions.endThoseOf(address);
         catalog.forget(address);
     }
 
-    /** Deletes the queues of subscriptions that never came to be, or have ended. */
+    /** Deletes the push queues of subscriptions that were never stored or have been deleted. */
     @Override
     public void start() {
         server.getPostOffice()

@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.apache.activemq.artemis.core.persistence.StorageManager;
 
-/** What is stored of topics and subscriptions; every change is durable on return. */
+/** Stores topics and subscriptions. Every change is durable when its method returns. */
 final class TopicRecords {
     private static final String ENDED = "ended";
     private static final String KEY_ENCODED = "signatureKeyEncoded";
@@ -163,7 +163,10 @@ final class TopicRecords {
         end(subscriptions, subscription.id());
     }
 
-    /** A deletion alone may be undone by a crash, and nobody would expect what has ended to be there again. */
+    /**
+     * Stores a tombstone and then deletes the record. A crash could undo a plain deletion, and the deleted topic or
+     * subscription would unexpectedly reappear.
+     */
     private static void end(KeyValueRecords records, String key) throws Exception {
         records.store(key, new Fields().put(ENDED, "true").toString());
         records.delete(key);

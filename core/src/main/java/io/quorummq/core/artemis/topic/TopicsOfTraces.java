@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.SimpleString;
 
-/** Tells traces of topics and their subscriptions. */
+/** Provides message tracing with information about topics and their subscriptions. */
 record TopicsOfTraces(TopicCatalog catalog, Subscriptions subscriptions) implements TracedTopics {
     @Override
     public boolean isTraced(SimpleString address) {

@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** CMQ's topics on Artemis' addresses: subscriptions are bindings there, beside those of JMS and AMQP. */
+/**
+ * Implements CMQ topics on Artemis addresses. CMQ subscriptions are bindings on those addresses, alongside the JMS and
+ * AMQP subscriptions.
+ */
 @NullMarked
 package io.quorummq.core.artemis.topic;
 

@@ -6,13 +6,16 @@ import java.util.function.Supplier;
 import org.apache.activemq.artemis.core.server.ServerSession;
 import org.jspecify.annotations.Nullable;
 
-/** Who is at work on this thread: Artemis does not tell a queue who sends to it. */
+/**
+ * Holds the name of the client for which the current thread is working, because Artemis does not tell a queue who is
+ * sending to it.
+ */
 final class Clients {
     private static final ThreadLocal<@Nullable Supplier<String>> CURRENT = new ThreadLocal<>();
 
     private Clients() {}
 
-    /** Named only if somebody asks. */
+    /** Sets the current client. Its name is computed only on demand. */
     static void enter(Supplier<String> client) {
         CURRENT.set(client);
     }
@@ -21,7 +24,7 @@ final class Clients {
         CURRENT.set(null);
     }
 
-    /** Empty for the broker itself. */
+    /** Returns the name of the current client, or an empty string if the broker itself is acting. */
     static String current() {
         var client = CURRENT.get();
         return client == null ? "" : client.get();

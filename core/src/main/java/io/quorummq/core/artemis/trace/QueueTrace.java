@@ -16,9 +16,15 @@ import org.apache.activemq.artemis.core.server.impl.AckReason;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.jspecify.annotations.Nullable;
 
-/** The trace of one queue, or that of its topic if the queue is a subscription's. Does nothing while that is off. */
+/**
+ * Records the trace events of one queue, or of its topic if the queue belongs to a subscription. Does nothing while
+ * tracing is off.
+ */
 public final class QueueTrace {
-    /** Artemis calls every way out of a queue an acknowledgement; who knows better says so right before it. */
+    /**
+     * The actual reason for this thread's next acknowledgement. Artemis treats every removal from a queue as an
+     * acknowledgement, so a caller that knows the reason announces it just before.
+     */
     private static final ThreadLocal<@Nullable Departure> ANNOUNCED = new ThreadLocal<>();
 
     private final Queue queue;
@@ -26,7 +32,11 @@ public final class QueueTrace {
     private final TraceEngine engine;
     private final Recorder recorder;
 
-    /** @param stage null where the message only goes to wait elsewhere */
+    /**
+     * The reason why a message leaves a queue.
+     *
+     * @param stage the stage to record, or null if the message only moves to a bucket
+     */
     private record Departure(
             long queue, long message, @Nullable Stage stage, String detail) {}
 
@@ -45,33 +55,36 @@ public final class QueueTrace {
         return queue.getRoutingType() == RoutingType.MULTICAST;
     }
 
-    /** Who is at work on this thread, for what is done for them on another. */
+    /** Returns the current thread's client, so that work done for it on another thread can be attributed to it. */
     public String client() {
         return isOn() && !isOfTopic() ? Clients.current() : "";
     }
 
-    /** This client has the message now; its count includes this time. */
+    /** Records a delivery to the client. The message's delivery count already includes this delivery. */
     public void delivered(MessageReference ref, String client) {
         if (isOn()) {
             recorder.record(event(Stage.DELIVERED, ref, client, "attempt " + ref.getDeliveryCount()));
         }
     }
 
-    /** Who had the message has it no more, and it stays. */
+    /** Records that the message was released and remains in the queue. */
     public void returned(MessageReference ref, String reason) {
         if (isOn()) {
             recorder.record(event(Stage.RETURNED, ref, "", reason));
         }
     }
 
-    /** What it means that this thread acknowledges the message next. */
+    /** Announces the stage to record when this thread next acknowledges the message. */
     public void leavesAs(MessageReference ref, @Nullable Stage stage, String detail) {
         if (isOn()) {
             ANNOUNCED.set(new Departure(queue.getID(), ref.getMessageID(), stage, detail));
         }
     }
 
-    /** Asked before the acknowledgement: properties that are decoded after it stay charged to the address for good. */
+    /**
+     * Creates the event for a message that is about to be acknowledged. Must be called before the acknowledgement,
+     * because properties that are decoded afterwards count toward the address's size permanently.
+     */
     public Optional<TraceEvent> leaving(MessageReference ref, AckReason reason, @Nullable ServerConsumer consumer) {
         if (!isOn()) {
             return Optional.empty();
@@ -82,7 +95,7 @@ public final class QueueTrace {
                         event(stage, ref, consumer == null ? client() : engine.nameOf(consumer), departure.detail()));
     }
 
-    /** The message was acknowledged, which is not durable yet. */
+    /** Records the event of an acknowledged message once the acknowledgement is durable. */
     public void left(@Nullable Transaction tx, TraceEvent leaving) {
         recorder.whenDurable(tx, () -> recorder.record(leaving), () -> {});
     }
@@ -102,7 +115,7 @@ public final class QueueTrace {
                 queue.getID(), ref.getMessageID(), reason == AckReason.EXPIRED ? Stage.EXPIRED : Stage.DELETED, detail);
     }
 
-    /** All that was produced since then comes again. */
+    /** Records a rewind, which replays all messages produced since the given time. */
     public void rewound(Instant since, String client) {
         if (isOn()) {
             recorder.record(event(Stage.REWOUND, TracedMessage.allSince(since.toEpochMilli()), client, "to " + since));

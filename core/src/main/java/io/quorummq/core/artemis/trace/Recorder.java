@@ -19,7 +19,7 @@ import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.core.transaction.TransactionOperationAbstract;
 import org.jspecify.annotations.Nullable;
 
-/** Makes events, and records each once what it tells of is durable. */
+/** Creates trace events and records each one once the change that it describes is durable. */
 final class Recorder {
 
     private static final SimpleString TRACE_PARENT = SimpleString.of("traceparent");
@@ -29,7 +29,7 @@ final class Recorder {
     private final Consumer<TraceEvent> log;
     private final Consumer<List<TraceEvent>> drop;
 
-    /** Of messages that are being stored, by their numbers. */
+    /** The pending events of messages that are being stored, keyed by message ID. */
     private final Map<Long, List<TraceEvent>> arriving = new ConcurrentHashMap<>();
 
     Recorder(ActiveMQServer server, InstantSource clock, Consumer<TraceEvent> log, Consumer<List<TraceEvent>> drop) {
@@ -43,7 +43,10 @@ final class Recorder {
         return clock.millis();
     }
 
-    /** A message whose properties make no sense has its number still, and passes as it would without a trace. */
+    /**
+     * Describes a message for the trace. If its properties are unreadable, only its ID is used, and the message is
+     * processed as it would be without tracing.
+     */
     static TracedMessage describe(Message message) {
         var id = MessageMapper.shownId(message, message.getMessageID()).value();
         try {
@@ -57,7 +60,10 @@ final class Recorder {
         }
     }
 
-    /** The message is about to be stored, perhaps by a transaction of millions. */
+    /**
+     * Holds the events of a message that is about to be stored. The number of held messages is limited, because a
+     * transaction may contain millions.
+     */
     void arrives(long message, List<TraceEvent> events) {
         if (arriving.size() < TraceLog.WAITING_MAX) {
             arriving.put(message, events);
@@ -70,7 +76,10 @@ final class Recorder {
         return !arriving.isEmpty() && arriving.containsKey(message);
     }
 
-    /** It is durable. Who gets the message may learn that before who stored it does, and says so first. */
+    /**
+     * Records the pending events of a message that is now durable. The delivering thread may learn this before the
+     * storing thread does, so it calls this method before recording its own event.
+     */
     void arrived(long message) {
         arriving.computeIfPresent(message, (id, events) -> {
             events.forEach(event -> log.accept(event.stage() == Stage.STORED ? event.at(now()) : event));
@@ -86,7 +95,10 @@ final class Recorder {
         log.accept(event.at(now()));
     }
 
-    /** Runs one of the two when the transaction has ended; without one, when all that this thread has stored is durable, or cannot be. */
+    /**
+     * Runs one of the two callbacks when the transaction ends. Without a transaction, runs one of them when all writes
+     * of this thread are durable or have failed.
+     */
     void whenDurable(@Nullable Transaction tx, Runnable done, Runnable undone) {
         if (tx != null && tx.getState() != Transaction.State.COMMITTED) {
             tx.addOperation(new TransactionOperationAbstract() {

@@ -33,8 +33,9 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Posts events as OpenTelemetry spans; what the endpoint does not take in time is dropped. All of a message lie below the one of its
- * production, whose ids follow from the message: so no node has to remember them. One thread at a time.
+ * Exports trace events as OpenTelemetry spans, and drops those that the endpoint does not accept in time. All spans of
+ * a message are children of its production span, whose IDs are derived from the message so that no node has to remember
+ * them. Not thread-safe.
  */
 final class SpanExport {
     private final String cluster;
@@ -42,7 +43,11 @@ final class SpanExport {
     private final SdkTracerProvider provider;
     private final Tracer tracer;
 
-    /** @param cluster keeps messages apart that have the same number in another */
+    /**
+     * Creates the exporter.
+     *
+     * @param cluster distinguishes messages that have the same ID in different clusters
+     */
     SpanExport(URI endpoint, Map<String, String> headers, String cluster) {
         this.cluster = cluster;
         var exporter = OtlpHttpSpanExporter.builder().setEndpoint(endpoint.toString());
@@ -118,12 +123,12 @@ final class SpanExport {
         return UUID.nameUUIDFromBytes((cluster + id).getBytes(UTF_8));
     }
 
-    /** Does not wait for the endpoint: the next leader waits for this one. */
+    /** Shuts down without waiting for the endpoint, because the next leader is waiting for this one to stop. */
     void close() {
         provider.shutdown();
     }
 
-    /** Those that are given, else drawn ones. */
+    /** Returns the preset span and trace IDs if there are any, and random IDs otherwise. */
     private static final class NextIds implements IdGenerator {
         private SpanContext given = SpanContext.getInvalid();
 
@@ -142,7 +147,7 @@ final class SpanExport {
         private static final String KEY = "traceparent";
 
         @Override
-        @SuppressWarnings("deprecation") // the interface asks for it still
+        @SuppressWarnings("deprecation") // The interface still requires this method.
         public List<String> keys(TracedMessage message) {
             return List.of(KEY);
         }

@@ -26,7 +26,7 @@ import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerBasePlugin;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps the traces of all queues and topics. */
+/** Maintains the message traces of all queues and topics. */
 public final class TraceEngine implements EnginePart, Traces {
     private static final Duration WRITE_PAUSE = Duration.ofSeconds(1);
 
@@ -41,7 +41,11 @@ public final class TraceEngine implements EnginePart, Traces {
     private @Nullable SpanExport spans;
     private @Nullable ScheduledFuture<?> writes;
 
-    /** @param files asked when the engine loads */
+    /**
+     * Creates the engine part.
+     *
+     * @param files supplies the factory for trace files when the engine loads
+     */
     public TraceEngine(
             ActiveMQServer server,
             Supplier<SequentialFileFactory> files,
@@ -57,7 +61,7 @@ public final class TraceEngine implements EnginePart, Traces {
                 server, clock, this::add, events -> Objects.requireNonNull(log).drop(events));
     }
 
-    /** That of a queue which is being made, and tells whether its own attributes ask for one. */
+    /** Creates the trace for a new queue. The supplier reports whether the queue's own attributes enable tracing. */
     public QueueTrace traceOf(Queue queue, BooleanSupplier hasAttribute) {
         return new QueueTrace(queue, hasAttribute, this);
     }
@@ -91,7 +95,10 @@ public final class TraceEngine implements EnginePart, Traces {
                         TimeUnit.MILLISECONDS);
     }
 
-    /** What is done again while the journal is read has been recorded before. */
+    /**
+     * Adds an event to the log. Events that occur while the journal is replayed are ignored, because they were recorded
+     * before.
+     */
     private void add(TraceEvent event) {
         var loaded = log;
         if (loaded != null) {
@@ -99,7 +106,10 @@ public final class TraceEngine implements EnginePart, Traces {
         }
     }
 
-    /** Made for the first event, and not while clients wait for a new leader. */
+    /**
+     * Exports an event. The exporter is created for the first event rather than at startup, when clients are waiting
+     * for a new leader.
+     */
     private void export(TraceEvent event) {
         if (settings.endpoint().isPresent()) {
             if (spans == null) {

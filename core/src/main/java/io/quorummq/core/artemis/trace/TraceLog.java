@@ -25,7 +25,10 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Takes events without ever waiting, writes them in blocks, and finds them again. What it cannot keep up with is dropped and counted. */
+/**
+ * Accepts trace events without blocking, writes them in blocks and searches them. Events that cannot be written fast
+ * enough are dropped and counted.
+ */
 final class TraceLog {
     static final int WAITING_MAX = 16 * TraceBlock.EVENTS_MAX;
 
@@ -43,7 +46,11 @@ final class TraceLog {
     private boolean isFailing;
     private boolean isClosed;
 
-    /** @param export gets each event, on one thread at a time */
+    /**
+     * Creates the log.
+     *
+     * @param export receives each event, on one thread at a time
+     */
     TraceLog(
             TraceSegments segments,
             Consumer<TraceEvent> export,
@@ -65,7 +72,7 @@ final class TraceLog {
         }
     }
 
-    /** Counts them as dropped; answers how many were before. */
+    /** Counts the events as dropped and returns the previous count. */
     long drop(List<TraceEvent> events) {
         var before = dropped.getAndAdd(events.size());
         if (before == 0) {
@@ -74,7 +81,7 @@ final class TraceLog {
         return before;
     }
 
-    /** Has what waits written, and what is too old deleted. */
+    /** Schedules a task that writes the pending events and deletes expired segments. */
     void writeSoon() {
         if (isWriteAsked.compareAndSet(false, true)) {
             try {
@@ -111,7 +118,7 @@ final class TraceLog {
     private void writeBlock() throws Exception {
         var events = new ArrayList<TraceEvent>();
         waiting.drainTo(events, TraceBlock.EVENTS_MAX);
-        var before = drop(events); // until they are written
+        var before = drop(events); // The events count as dropped until they are written.
         events.forEach(export);
         if (isDiskFull.getAsBoolean()) {
             throw new IOException("the disk is full");
@@ -121,13 +128,13 @@ final class TraceLog {
         isFailing = false;
     }
 
-    /** Sees all that was added before. */
+    /** Searches the trace, including all events that were added before this call. */
     CompletionStage<TracePage> find(Destination destination, TraceQuery query) {
         writeSoon();
         return goOn(new TraceSearch(destination, query));
     }
 
-    /** A segment at a time, so that events are written in between. */
+    /** Continues a search one segment at a time, so that events can be written in between. */
     private CompletionStage<TracePage> goOn(TraceSearch search) {
         return new Calls(executor)
                 .call(() -> showNext(search))
@@ -139,7 +146,7 @@ final class TraceLog {
         return segments.showNext(search);
     }
 
-    /** Writes what waits, and nothing after that. */
+    /** Writes the pending events and stops all further writing. */
     synchronized void close() {
         write();
         isClosed = true;

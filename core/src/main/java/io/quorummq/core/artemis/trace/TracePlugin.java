@@ -22,7 +22,10 @@ import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerMessagePlugi
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.jspecify.annotations.Nullable;
 
-/** Traces what no queue is told of: that a message is sent to it, and that a JMS or AMQP consumer gets one. */
+/**
+ * Traces the events that a queue is not notified of: a message being sent to it, and a message being delivered to a JMS
+ * or AMQP consumer.
+ */
 final class TracePlugin implements ActiveMQServerMessagePlugin {
     private final TraceEngine engine;
     private final Recorder recorder;
@@ -64,7 +67,7 @@ final class TracePlugin implements ActiveMQServerMessagePlugin {
         Clients.leave();
     }
 
-    /** Before a delay has the message go to a bucket instead of its queues. */
+    /** Creates the events for a send. Runs before a delayed message is diverted from its queues to a bucket. */
     @Override
     public void beforeMessageRoute(Message message, RoutingContext context, boolean direct, boolean rejectDuplicates) {
         var events = new ArrayList<TraceEvent>(0);
@@ -81,7 +84,10 @@ final class TracePlugin implements ActiveMQServerMessagePlugin {
         }
     }
 
-    /** What the broker puts into one subscription's queue, without a look at duplicate ids, is none. */
+    /**
+     * Returns whether the routing is a publish to a topic. It is not when the broker routes a message to a single
+     * subscription's queue without duplicate detection.
+     */
     private static boolean isPublish(RoutingContext context) {
         if (context.getRoutingType() != null) {
             return context.getRoutingType() == RoutingType.MULTICAST && context.isDuplicateDetection();

@@ -9,9 +9,12 @@ import java.util.TreeMap;
 import org.apache.activemq.artemis.core.io.SequentialFile;
 import org.apache.activemq.artemis.core.io.SequentialFileFactory;
 
-/** The files of the trace, each named by the time at which it was begun; they are appended to, and deleted whole. One thread at a time. */
+/**
+ * Manages the trace segment files, each of which is named after the time at which it was started. Segments are only
+ * appended to and are deleted as a whole. Not thread-safe.
+ */
 final class TraceSegments {
-    /** One is read at once. */
+    /** The target size of a segment, which is read into memory in one piece. */
     static final int BYTES = 1 << 20;
 
     private static final String EXTENSION = "trace";
@@ -21,7 +24,10 @@ final class TraceSegments {
     private final NavigableMap<Long, Long> sizes = new TreeMap<>();
     private long bytes;
 
-    /** False after a start and after a failure: the last one may end in the middle of a block. */
+    /**
+     * Whether the last segment may be appended to. False after a start or a failure, because the segment may end in the
+     * middle of a block.
+     */
     private boolean isLastOpen;
 
     TraceSegments(SequentialFileFactory files, TraceSettings settings) throws Exception {
@@ -40,7 +46,7 @@ final class TraceSegments {
         bytes += by;
     }
 
-    /** Does not wait until it is durable. */
+    /** Appends a block without waiting until it is durable. */
     void append(ByteBuffer block, long now) throws Exception {
         var segment = current(now);
         var end = sizes.getOrDefault(segment, 0L);
@@ -67,12 +73,15 @@ final class TraceSegments {
                 : Math.max(now, last.getKey() + 1);
     }
 
-    /** A quiet queue would never fill one, and its events never go. */
+    /**
+     * Returns the time at which a segment is closed. Without this limit, an idle queue would never fill a segment, and
+     * its events would never expire.
+     */
     private long endOf(long segment) {
         return segment + settings.retention().toMillis() / 8;
     }
 
-    /** Deletes what is too old or too much. */
+    /** Deletes the oldest segments while they exceed the retention time or the disk limit. */
     void trim(long now) throws Exception {
         while (!sizes.isEmpty()
                 && (bytes > settings.diskMax()
@@ -90,7 +99,7 @@ final class TraceSegments {
         }
     }
 
-    /** Shows the search the next segment that it needs; false if there is none. */
+    /** Passes the next segment that the search needs to it. Returns false if there is none. */
     boolean showNext(TraceSearch search) throws Exception {
         long begunBefore = Objects.requireNonNullElse(sizes.lowerKey(search.from()), 0L);
         var segment = sizes.ceilingEntry(Math.max(begunBefore, search.nextSegment()));

@@ -12,14 +12,14 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * How long traces are kept, and who else gets them.
+ * The settings for retaining and exporting message traces.
  *
- * @param diskMax how many bytes the traces of all queues and topics may take
- * @param endpoint where spans are posted by OTLP over HTTP
- * @param headers of each such request
+ * @param diskMax the maximum disk space for the traces of all queues and topics, in bytes
+ * @param endpoint the URL to which spans are posted with OTLP over HTTP
+ * @param headers the HTTP headers of each export request
  */
 public record TraceSettings(Duration retention, long diskMax, Optional<URI> endpoint, Map<String, String> headers) {
-    /** What holds where {@code broker.xml} says nothing. */
+    /** The defaults for settings that {@code broker.xml} does not specify. */
     public static final TraceSettings DEFAULT =
             new TraceSettings(Duration.ofDays(3), 1L << 30, Optional.empty(), Map.of());
 
@@ -27,7 +27,7 @@ public record TraceSettings(Duration retention, long diskMax, Optional<URI> endp
     private static final String HEADERS = "trace-otlp-headers";
     private static final Pattern HEADER = Pattern.compile("([\\w-]+) *= *([ -~]+)");
 
-    /** What these properties say of traces. */
+    /** Reads the trace settings from the plugin properties. */
     public static TraceSettings of(PluginProperties read) {
         return new TraceSettings(
                 read.seconds(
@@ -57,7 +57,7 @@ public record TraceSettings(Duration retention, long diskMax, Optional<URI> endp
         var headers = new HashMap<String, String>();
         for (var text : read.list(HEADERS)) {
             var header = HEADER.matcher(text);
-            if (!header.matches()) { // not shown: it is a secret more often than not
+            if (!header.matches()) { // The value is not shown, because it usually contains a secret.
                 throw new ConfigurationException(
                         read.refusal(HEADERS, "…", "NAME=VALUE in ASCII, separated by commas"));
             }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.trace;
 
-/** A queue that can have a trace. */
+/** A queue that supports message tracing. */
 public interface Traced {
     QueueTrace trace();
 }

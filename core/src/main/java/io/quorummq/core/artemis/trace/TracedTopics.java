@@ -5,14 +5,14 @@ import java.util.Map;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.SimpleString;
 
-/** What traces need to know of topics. */
+/** The information about topics that message tracing needs. */
 public interface TracedTopics {
-    /** Whether there is a topic with a trace at this address. */
+    /** Returns whether the address is a topic with tracing enabled. */
     boolean isTraced(SimpleString address);
 
-    /** What users call the subscription whose queue has this name. */
+    /** Returns the user-visible name of the subscription that owns the given queue. */
     String subscriptionOf(SimpleString queue);
 
-    /** The queues that get a copy of the message from the topic at this address, by the names of their subscriptions. */
+    /** Returns the queues that get a copy of the message from the topic at this address, keyed by subscription name. */
     Map<String, String> queuesFor(SimpleString address, Message message);
 }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** Records what becomes of the messages of queues and topics that have a trace. */
+/** Records the life cycle of messages in queues and topics that have tracing enabled. */
 @NullMarked
 package io.quorummq.core.artemis.trace;
 

@@ -19,10 +19,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.w3c.dom.Element;
 
-/** Every element that Artemis knows means the same here, or has an answer. */
+/**
+ * Tests that every Artemis configuration element either has the same meaning in QuorumMQ or is reported as rejected or
+ * ignored.
+ */
 final class AnswerTest {
     private static final String CORE = "configurationType/";
-    /** An element of each answer, with a value that needs a word. */
+    /** A sample of each rejected or ignored element, with a value that triggers the report. */
     private static final String SAMPLES = """
             store/database-store             | <jdbc-driver-class-name>x</jdbc-driver-class-name>
             journal-retention-directory      | data/retention
@@ -104,7 +107,7 @@ final class AnswerTest {
                         .toList());
     }
 
-    /** A new version of Artemis fails this until somebody has looked at what is new in it. */
+    /** Fails after an Artemis upgrade until the new schema elements have been reviewed. */
     @Test
     void everyElementOfTheSchemaIsKnown() throws Exception {
         var schema = DocumentBuilderFactory.newInstance()

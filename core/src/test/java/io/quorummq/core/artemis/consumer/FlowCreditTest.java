@@ -11,7 +11,7 @@ import org.apache.activemq.artemis.core.protocol.core.impl.wireformat.SessionCon
 import org.apache.activemq.artemis.core.protocol.core.impl.wireformat.SessionCreateConsumerMessage;
 import org.junit.jupiter.api.Test;
 
-/** What a consumer asks for while its queue is gone. */
+/** Tests the flow credit requests that a consumer sends while its queue does not exist. */
 final class FlowCreditTest {
     @Test
     void whoAsksAgainAndAgainFillsNoMemory() {

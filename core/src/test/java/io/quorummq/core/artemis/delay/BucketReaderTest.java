@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class BucketReaderTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
-    /** Longer than a portion takes. */
+    /** Longer than the time allowed for reading one batch. */
     private static final Duration BUSY = Duration.ofMillis(60);
 
     @Test
@@ -61,7 +61,7 @@ final class BucketReaderTest {
         return rest;
     }
 
-    /** Takes so long over each message. */
+    /** Returns a planner that takes the given time for each message. */
     private static DeliveryPlanner planner(Duration time) {
         return new DeliveryPlanner(new Destinations() {
             @Override

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Real clients against a real broker that asks our credentials. */
+/** Tests authentication with real clients and a real broker that uses QuorumMQ's credentials. */
 @Timeout(60)
 final class LoginTest {
     private static final Credential KNOWN = new Credential("AKIDknown", "the-right-key");
@@ -47,7 +47,7 @@ final class LoginTest {
         broker.stop();
     }
 
-    /** The JMS clients, each with its way to log in. */
+    /** The JMS clients, each with its own authentication mechanism. */
     enum JmsClient {
         AMQP_BEST {
             @Override

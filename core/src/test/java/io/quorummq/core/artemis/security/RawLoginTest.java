@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Logins written byte by byte: the small protocols, and AMQP as no proper client speaks it. */
+/** Tests logins with hand-written bytes, for STOMP, MQTT, and AMQP exchanges that no conforming client would send. */
 @Timeout(60)
 final class RawLoginTest {
     private static final Credential KNOWN = new Credential("AKIDknown", "the-right-key");
@@ -64,7 +64,7 @@ final class RawLoginTest {
 
         var answer = exchange("\u0010" + (char) body.length() + body, answered -> answered.length() == 4);
 
-        // a CONNACK, whose fourth byte is zero for success
+        // The response is a CONNACK, whose fourth byte is zero on success.
         assertThat(answer.startsWith(" \2\0\0")).isEqualTo(accepted);
         assertThat(answer).startsWith(" \2\0");
     }
@@ -113,7 +113,7 @@ final class RawLoginTest {
 
         var outcome = answer.indexOf("\0S" + (char) SASL_OUTCOME);
         if (response != null && response.startsWith("n,,")) {
-            // well-formed but for empty names: the exchange may go on, but never succeeds
+            // This response is well-formed except for the empty names, so the exchange may continue but never succeeds.
             assertThat(outcome).isNegative();
         } else {
             assertThat(outcome).as(printable(answer)).isPositive();
@@ -121,7 +121,7 @@ final class RawLoginTest {
         }
     }
 
-    /** Sends the bytes and reads until the answer is complete, or over. */
+    /** Sends the bytes and reads until the response is complete or the connection is closed. */
     private String exchange(String bytes, Predicate<String> complete) throws IOException {
         try (var socket = new Socket(InetAddress.getLoopbackAddress(), broker.port())) {
             socket.setSoTimeout(20_000);
@@ -142,7 +142,10 @@ final class RawLoginTest {
         return answer.endsWith("\0");
     }
 
-    /** Whether a protocol header and so many frames are there; none is longer than 255 bytes. */
+    /**
+     * Returns whether the response contains a protocol header and the given number of frames. Assumes that no frame is
+     * longer than 255 bytes.
+     */
     private static boolean hasAmqpFrames(String answer, int frames) {
         var end = AMQP_SASL.length();
         for (var i = 0; i < frames; i++) {

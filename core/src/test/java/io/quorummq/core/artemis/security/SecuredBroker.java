@@ -15,7 +15,7 @@ import org.apache.activemq.artemis.core.server.impl.ActiveMQServerImpl;
 import org.apache.activemq.artemis.core.settings.impl.AddressSettings;
 import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 
-/** A plain Artemis broker in memory, on a free port, that asks the given credentials. */
+/** A plain in-memory Artemis broker on a free port that authenticates against the given credentials. */
 final class SecuredBroker {
     static final int IN_VM_ID = 17;
 

@@ -16,7 +16,10 @@ final class PageFileTest {
     private static final int MESSAGES = 10_000;
     private static final int LENGTH = 100;
 
-    /** On replicated files a read after a write takes a round to the other nodes, and each write a checksum of its block. */
+    /**
+     * On replicated files, a read after a write costs a round trip to the other nodes, and each write costs a checksum
+     * of its block.
+     */
     @Test
     void aPageIsSettledByOneReadAndFewWritesAndNothingElseChanges(@TempDir Path directory) throws Exception {
         var numbers = new BitSet();

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Records are read by versions before and after the one that stored them. */
+/** Tests that stored records can be read by both older and newer versions. */
 class FieldsTest {
     @Test
     void whatWasStoredIsRead() {

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A trace takes bounded memory and disk, and says what it has dropped. */
+/** Tests that a trace uses limited memory and disk space and reports the events that it has dropped. */
 final class TraceLogTest {
     private static final Destination ORDERS = Destination.queue("orders");
     private static final long DISK_MAX = 4L * TraceSegments.BYTES;

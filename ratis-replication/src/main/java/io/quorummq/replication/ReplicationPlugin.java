@@ -4,7 +4,7 @@ package io.quorummq.replication;
 import io.quorummq.core.artemis.PluginSettings;
 import java.util.Map;
 
-/** Carries {@link ReplicationSettings} in {@code broker.xml}. */
+/** The broker plugin through which {@link ReplicationSettings} are configured in {@code broker.xml}. */
 public final class ReplicationPlugin extends PluginSettings {
     @Override
     protected Map<String, String> usual() {

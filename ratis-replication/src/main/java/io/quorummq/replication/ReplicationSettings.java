@@ -8,10 +8,11 @@ import java.util.Map;
 import java.util.OptionalInt;
 
 /**
- * How the replicated store is run; the properties of {@link ReplicationPlugin}.
+ * Settings of the replicated store, read from the properties of {@link ReplicationPlugin}.
  *
- * @param rehearsals how often a follower leads on scratch files after its start
- * @param port where this node listens for the others, if elsewhere than {@code etc/cluster.properties} says
+ * @param rehearsals the number of warm-up runs after startup, in which a follower acts as leader on scratch files
+ * @param port the port on which this node listens for other nodes, if it differs from the one in
+ *     {@code etc/cluster.properties}
  */
 public record ReplicationSettings(RaftSettings raft, long scrubBytesPerSecond, int rehearsals, OptionalInt port) {
     private static final int MEGABYTE = 1 << 20;
@@ -19,9 +20,9 @@ public record ReplicationSettings(RaftSettings raft, long scrubBytesPerSecond, i
     private static final int WAITING_SHARE_OF_HEAP = 8;
 
     /**
-     * The settings that these properties spell; refuses unknown keys and values out of range.
+     * Parses the settings from plugin properties. Unknown keys and out-of-range values are rejected.
      *
-     * @param heapBytes the largest this process may use, of which the log takes its share and no more
+     * @param heapBytes the maximum heap size of this process, of which the Raft log uses no more than a fixed share
      */
     public static ReplicationSettings of(Map<String, String> properties, long heapBytes) {
         var read = new PluginProperties(ReplicationPlugin.class, properties);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** Where the durable files of the engine live. */
+/** Provides replicated storage for the durable files of the Artemis engine. */
 @NullMarked
 package io.quorummq.replication;
 

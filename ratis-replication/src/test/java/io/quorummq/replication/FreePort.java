@@ -7,8 +7,8 @@ import java.net.ServerSocket;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Ports for servers that tests stop and start again: below those that the system gives to clients, one of which would take the port
- * meanwhile.
+ * Finds ports for servers that tests stop and restart. The ports are below the ephemeral range, because a client could
+ * otherwise take the port in the meantime.
  */
 public final class FreePort {
     private static final int FIRST = 20_000;
@@ -17,14 +17,14 @@ public final class FreePort {
 
     private FreePort() {}
 
-    /** None comes twice. */
+    /** Returns a free port that has not been returned before. */
     public static synchronized int next() {
         for (var tried = 0; tried < COUNT; tried++) {
             next = (next + 1) % COUNT;
             try (var socket = new ServerSocket(FIRST + next, 1, InetAddress.getLoopbackAddress())) {
                 return socket.getLocalPort();
             } catch (IOException taken) {
-                // the next one
+                // Try the next port.
             }
         }
         throw new IllegalStateException("no port is free");

@@ -13,7 +13,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import org.junit.jupiter.api.Test;
 
 final class ReplicationArchitectureTest {
-    /** One group and what is built on it. */
+    /** The packages that implement one Raft group and build on it. */
     private static final String[] GROUP = {
         "io.quorummq.replication.consensus..",
         "io.quorummq.replication.leadership..",
@@ -27,7 +27,10 @@ final class ReplicationArchitectureTest {
             .withImportOption(new ImportOption.DoNotIncludeTests())
             .importPackages("io.quorummq.replication");
 
-    /** How files are read and written, and threads made, is the same everywhere. */
+    /**
+     * Matches the engine's classes and the given packages. The file, thread and memory utilities are excluded, because
+     * they are shared by all layers.
+     */
     private static DescribedPredicate<JavaClass> engineOr(String... packages) {
         return resideInAnyPackage("org.apache.activemq..", "io.quorummq.core..")
                 .and(not(resideInAnyPackage(

@@ -8,9 +8,11 @@ import org.apache.activemq.artemis.core.io.OperationConsistencyLevel;
 import org.apache.activemq.artemis.core.persistence.impl.journal.OperationContextImpl;
 
 /**
- * What has to be durable before somebody is answered. Tells of a failure on its executor, as of a success: inherited, it would be told
- * on the thread that writes, under the lock of this context. When the leadership is lost every session is closed that way, and a
- * consumer that is closed from its other end at that moment holds its own lock and waits for this one.
+ * An Artemis operation context, which tracks the writes that must be durable before a client gets its response. This
+ * subclass reports failures on its executor, as it does successes. The superclass would report them on the writing
+ * thread while holding the lock of this context. That can deadlock: every session is closed through this path when
+ * leadership is lost, and a consumer that the client closes at the same moment holds its own lock and waits for this
+ * one.
  */
 final class CompletionContext extends OperationContextImpl {
     private final Executor executor;

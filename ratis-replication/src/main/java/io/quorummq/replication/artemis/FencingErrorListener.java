@@ -8,8 +8,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has this node step down when its engine cannot read or write its files, so that another one takes over. Once the log is fenced such
- * failures are to be expected; the engine is being stopped then.
+ * Makes this node step down when its engine cannot read or write its files, so that the cluster fails over to another
+ * node. Once the Raft log is fenced, such failures are expected, because the engine is being stopped.
  */
 final class FencingErrorListener implements IOCriticalErrorListener {
     private static final Logger LOG = LoggerFactory.getLogger(FencingErrorListener.class);

@@ -7,8 +7,9 @@ import org.apache.activemq.artemis.core.server.NodeManager;
 import org.apache.activemq.artemis.utils.UUID;
 
 /**
- * The broker's identity, the same on every node, so that a failover looks to clients like a reconnect. Who may be the active one is
- * decided by Raft before the engine is made, hence there is nothing to wait for here.
+ * An Artemis node manager that gives the broker the same node ID on every node, so that a failover looks like a
+ * reconnect to clients. Raft decides which node is active before the engine is created, so none of the methods has to
+ * wait.
  */
 final class FixedNode extends NodeManager {
     FixedNode(java.util.UUID id) {

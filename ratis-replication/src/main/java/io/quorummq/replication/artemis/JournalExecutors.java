@@ -6,17 +6,22 @@ import org.apache.activemq.artemis.utils.actors.ArtemisExecutor;
 import org.apache.activemq.artemis.utils.actors.OrderedExecutor;
 
 /**
- * Has who appends a record to a journal do so itself. Artemis hands each record to another thread, and mostly waits for it: worth it
- * where appending writes to a disk, but here it only hands the bytes on.
+ * Provides executors that make a journal append records on the calling thread. Artemis hands each record to another
+ * thread and usually waits for it. That pays off when an append writes to disk, but here an append only passes the
+ * bytes on.
  */
 final class JournalExecutors implements ExecutorFactory {
-    /** A journal that starts asks for executors for its files, for compacting, and for appending, in this order. */
+    /** A starting journal requests three executors, in this order: for its files, for compaction, and for appending. */
     private static final int ASKED_FOR = 3;
 
     private final ExecutorFactory engine;
     private int asked;
 
-    /** @param engine has the threads for what takes long */
+    /**
+     * Creates the factory.
+     *
+     * @param engine provides the executors for long-running work
+     */
     JournalExecutors(ExecutorFactory engine) {
         this.engine = engine;
     }

@@ -9,15 +9,23 @@ import org.apache.activemq.artemis.core.journal.RecordInfo;
 import org.apache.activemq.artemis.core.journal.impl.JournalReaderCallback;
 import org.apache.activemq.artemis.core.persistence.impl.journal.JournalRecordIds;
 
-/** Adds up a weight of the records of a journal as they are added and deleted, without keeping the records. */
+/**
+ * Sums a weight, such as heap usage, over the records of a journal as they are added and deleted, without retaining the
+ * records.
+ */
 final class JournalFootprint implements JournalReaderCallback {
-    /** Besides its bytes: the message object, its reference, and their entries in the maps that loading builds. */
+    /**
+     * The heap overhead of a message beyond its encoded size: the message object, its reference, and their entries in
+     * the maps that are built during loading.
+     */
     private static final long MESSAGE_BYTES = 550;
 
-    /** Besides its bytes: the record object and its entry in the journal's index. */
+    /**
+     * The heap overhead of a record beyond its encoded size: the record object and its entry in the journal's index.
+     */
     private static final long RECORD_BYTES = 100;
 
-    /** What this class itself needs to remember the weight of one record. */
+    /** The heap that this class needs to track the weight of one record. */
     private static final int TRACKING_BYTES = 64;
 
     private final ToLongFunction<RecordInfo> weight;
@@ -27,32 +35,37 @@ final class JournalFootprint implements JournalReaderCallback {
     private long total;
     private long peak;
 
-    /** @param memoryBytes how much heap this may use; records beyond that count as never deleted */
+    /**
+     * Creates an empty footprint.
+     *
+     * @param memoryBytes the heap that may be used for tracking; records beyond that limit are treated as never
+     *     deleted
+     */
     JournalFootprint(ToLongFunction<RecordInfo> weight, long memoryBytes) {
         this.weight = weight;
         this.trackedMax = memoryBytes / TRACKING_BYTES;
     }
 
-    /** The heap that a record of the message journal takes while the engine loads. */
+    /** Returns the heap that a record of the message journal occupies while the engine is loading. */
     static long heapBytes(RecordInfo record) {
         var isMessage = record.userRecordType == JournalRecordIds.ADD_MESSAGE_PROTOCOL
                 || record.userRecordType == JournalRecordIds.ADD_LARGE_MESSAGE;
         return record.data.length + (isMessage ? MESSAGE_BYTES : RECORD_BYTES);
     }
 
-    /** The weight of the records that have not been deleted. */
+    /** Returns the total weight of the records that have not been deleted. */
     long total() {
         return total;
     }
 
-    /** The highest total so far. */
+    /** Returns the highest total so far. */
     long peak() {
         return peak;
     }
 
     @Override
     public void onReadAddRecord(RecordInfo record) {
-        onReadDeleteRecord(record.id); // an interrupted compaction leaves two copies
+        onReadDeleteRecord(record.id); // An interrupted compaction leaves two copies of a record.
         if (weights.size() < trackedMax) {
             weights.put(record.id, Long.valueOf(0));
         }

@@ -6,14 +6,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.apache.activemq.artemis.core.persistence.OperationContext;
 
 /**
- * The page writes that senders wait for, in each sender's order. An operation context counts what is done and does not ask which:
- * would a write to one address count before an earlier one to another, the earlier message would be acknowledged too soon. Page
- * writes have a count of their own in the context, so that the records of the journals cannot stand in for them either.
+ * Reports completed page writes to each sender's operation context in the order in which they were sent. An operation
+ * context only counts completions and does not know which write completed. If a write to one address were counted
+ * before an earlier write to another address, the earlier message would be acknowledged too soon. Page writes use a
+ * separate counter in the context, so that journal records cannot be mistaken for them either.
  */
 final class PageAnswers {
     private final ConcurrentHashMap<OperationContext, ArrayDeque<Answer>> expected = new ConcurrentHashMap<>();
 
-    /** One write that a context waits for. */
+    /** A page write that an operation context is waiting for. */
     static final class Answer {
         private final OperationContext context;
         private boolean done;
@@ -23,7 +24,7 @@ final class PageAnswers {
         }
     }
 
-    /** From now on the context waits for one write more; called in the order of the sender's messages. */
+    /** Registers another write for the context to wait for. Must be called in the order of the sender's messages. */
     Answer expect(OperationContext context) {
         var answer = new Answer(context);
         expected.compute(context, (sender, known) -> {
@@ -35,7 +36,10 @@ final class PageAnswers {
         return answer;
     }
 
-    /** The write is committed: it counts as soon as all earlier ones of its sender do. */
+    /**
+     * Marks the write as committed. It is reported to the context once all earlier writes of the same sender are
+     * committed.
+     */
     void committed(Answer answer) {
         var count = new int[1];
         expected.computeIfPresent(answer.context, (sender, answers) -> {
@@ -51,7 +55,7 @@ final class PageAnswers {
         }
     }
 
-    /** The write is not confirmed: neither it nor anything after it is ever acknowledged to its sender. */
+    /** Fails the write. Neither this write nor any later one is ever acknowledged to the sender. */
     void failed(Answer answer, int code, String reason) {
         expected.remove(answer.context);
         answer.context.onError(code, reason);

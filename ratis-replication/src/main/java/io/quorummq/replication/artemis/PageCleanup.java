@@ -14,16 +14,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes the file of a page before the records of what was consumed from it. Artemis has the file deleted once its earlier
- * writes are durable, and deletes the records at once: a leader that dies in between leaves a page to its successor of which
- * nothing seems to be consumed, and every message on it that was sent without a transaction is delivered again.
+ * Cleans up consumed pages, deleting a page file before the records of which of its messages were consumed. Artemis
+ * deletes the file only once its earlier writes are durable, but deletes the records immediately. If the leader died in
+ * between, its successor would find a page on which nothing appears to be consumed, and would redeliver every message
+ * on it that was sent without a transaction.
  */
 final class PageCleanup extends EngineCursors {
     private static final Logger LOG = LoggerFactory.getLogger(PageCleanup.class);
 
     private final PagingStore store;
     private final StorageManager storage;
-    /** Whether the current page was left because of a write, after which nobody may look at it again. */
+    /**
+     * Whether the cleanup of the current page was postponed because of a pending write. Nothing else may trigger a
+     * cleanup after that write.
+     */
     private volatile boolean postponed;
 
     PageCleanup(PagingStore store, StorageManager storage) {
@@ -33,8 +37,9 @@ final class PageCleanup extends EngineCursors {
     }
 
     /**
-     * When the engine starts, all addresses are cleaned up by one thread. Each in a context of its own, as later on: else one would wait
-     * with its records for what another has written, and a page that is deleted already would be deleted, and counted, once more.
+     * Runs the startup cleanup in its own operation context, as later cleanups do. At startup, one thread cleans up all
+     * addresses. With a shared context, the record deletions of one address would wait for the writes of another, and a
+     * page that is already deleted would be deleted and counted again.
      */
     @Override
     public void processReload() throws Exception {
@@ -48,8 +53,9 @@ final class PageCleanup extends EngineCursors {
     }
 
     /**
-     * Stops before the current page while something is about to be written to it. Where no queue reads the address any more, Artemis
-     * would put a new page into its place until there is nothing left to write, and what is left is written by this very thread.
+     * Skips the current page while a write to it is pending. If no queue reads the address any more, Artemis would keep
+     * replacing the page with a new one until no write is pending, but the pending writes have to be performed by this
+     * same thread.
      */
     @Override
     protected void cleanupRegularStream(
@@ -61,14 +67,15 @@ final class PageCleanup extends EngineCursors {
             throws Exception {
         var current = store.getCurrentWritingPage();
         postponed = lastPage > current;
-        // asked after that, so that either we see the last write or it sees that we wait
+        // Check after setting the flag, so that either this thread sees that the last write has completed or the writer
+        // sees the flag.
         if (postponed && !store.hasPendingIO()) {
             postponed = false;
         }
         super.cleanupRegularStream(removed, removedIds, subscriptions, postponed ? current - 1 : lastPage, firstPage);
     }
 
-    /** Nothing is pending any more. Does not block. */
+    /** Resumes a postponed cleanup once no write is pending. Does not block. */
     void resume() {
         if (postponed) {
             try {
@@ -82,7 +89,10 @@ final class PageCleanup extends EngineCursors {
         }
     }
 
-    /** Waits for what the deletion of the file waits for, behind it. */
+    /**
+     * Defers the deletion of the page's records until the operations that the file deletion waits for have completed,
+     * so that it runs after the file deletion.
+     */
     @Override
     protected void onDeletePage(Page deleted) {
         storage.afterCompleteOperations(new IOCallback() {

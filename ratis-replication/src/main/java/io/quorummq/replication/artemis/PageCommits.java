@@ -10,24 +10,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How far the pages of one address are committed. Batches begin in the order in which they are written, by one thread, and are
- * reached in the same order; all may ask. What is not committed when the leadership ends never is.
+ * Tracks the position up to which the pages of one address are committed in the Raft log. One thread begins batches in
+ * the order in which they are written, and they are committed in the same order. Any thread may query the position. A
+ * batch that is uncommitted when leadership ends is never reported as committed.
  */
 final class PageCommits {
     private static final Logger LOG = LoggerFactory.getLogger(PageCommits.class);
 
     private final Executor executor;
-    /** Where the batches that are not committed begin, the oldest first. */
+    /** The start positions of the uncommitted batches, oldest first. */
     private final ArrayDeque<Position> uncommitted = new ArrayDeque<>();
-    /** The first position that is not committed; null when there is none. */
+    /** The first uncommitted position, or null if everything is committed. */
     private volatile @Nullable Position pending;
 
     private final PriorityQueue<Waiting> waiting = new PriorityQueue<>();
     private boolean releasing;
-    /** The last one that was released, as long as its task may be running. */
+    /** The position that was released last, kept for as long as its task may be running. */
     private @Nullable Position released;
 
-    /** The place of a message: its page, and its number on the page. */
+    /** The position of a message: its page and its index on that page. */
     record Position(long page, int message) implements Comparable<Position> {
         @Override
         public int compareTo(Position other) {
@@ -43,12 +44,17 @@ final class PageCommits {
         }
     }
 
-    /** @param executor runs what waited, one after the other; the thread that reads the pages, so that order is kept */
+    /**
+     * Creates a tracker.
+     *
+     * @param executor runs the waiting tasks one at a time; must be the executor that reads the pages, so that
+     *     message order is preserved
+     */
     PageCommits(Executor executor) {
         this.executor = executor;
     }
 
-    /** A batch begins at this position, behind all earlier ones. */
+    /** Records that a batch begins at this position, after all earlier batches. */
     synchronized void begin(Position first) {
         uncommitted.addLast(first);
         if (pending == null) {
@@ -56,7 +62,7 @@ final class PageCommits {
         }
     }
 
-    /** The oldest batch is committed. Does not block. */
+    /** Records that the oldest batch is committed. Does not block. */
     void reached() {
         synchronized (this) {
             uncommitted.removeFirst();
@@ -80,9 +86,9 @@ final class PageCommits {
     }
 
     /**
-     * Runs the task when the position is committed, and after the tasks of earlier positions that wait.
+     * Schedules the task to run once the position is committed, after the waiting tasks of earlier positions.
      *
-     * @return false, without running it, when there is nothing to wait for
+     * @return false if there is nothing to wait for, in which case the task is not run
      */
     synchronized boolean runWhenReached(Position position, Runnable task) {
         if (contain(position) && !isBehindAnother(position)) {

@@ -31,16 +31,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes the messages of one address to its pages in batches, and completes a batch when the log has committed it: no thread waits
- * for that, so that the batches of many addresses travel in the same entries.
+ * Writes the messages of one address to its pages in batches, and completes a batch when the Raft log has committed it.
+ * No thread waits for the commit, so the batches of many addresses can share the same log entries.
  *
- * <p>A batch is what has come while the thread of the pages was busy or enough batches of the address were under way. Messages
- * count as pending, and keep their senders' credit, until their batch is committed or has failed. The thread of the pages writes;
- * the log's callback thread completes, in the order of the batches, and does not block.
+ * <p>A batch consists of the messages that arrived while the paging thread was busy or the address had the maximum
+ * number of batches in flight. Messages count as pending, and hold their senders' credits, until their batch is
+ * committed or has failed. The paging thread performs the writes. The log's callback thread completes the batches in
+ * order and does not block.
  */
 final class PageWriter extends PageTimedWriter {
     private static final Logger LOG = LoggerFactory.getLogger(PageWriter.class);
-    /** Of one address. One is slower; four were measured to be no faster, with smaller batches and more wake-ups. */
+    /**
+     * The limit per address. In measurements, one was slower, and four were no faster but caused smaller batches and
+     * more wake-ups.
+     */
     static final int BATCHES_IN_FLIGHT_MAX = 2;
 
     private static final Duration BACKLOG_WAIT_MAX = Duration.ofSeconds(1);
@@ -58,7 +62,7 @@ final class PageWriter extends PageTimedWriter {
     private int batchesInFlight;
     private volatile boolean hasQueueWithoutGate;
 
-    /** A message on its way to a page. */
+    /** A message that is waiting to be written to a page. */
     private record Write(
             OperationContext context,
             Answer answer,
@@ -66,32 +70,39 @@ final class PageWriter extends PageTimedWriter {
             @Nullable Transaction tx,
             int credits) {}
 
-    /** The pages of the address. */
+    /** The writer's view of the pages of its address. */
     interface Pages {
         String name();
 
-        /** Who waits for what is written, over all addresses. */
+        /** Returns the tracker of the page writes that senders are waiting for, which all addresses share. */
         PageAnswers answers();
 
-        /** The uncommitted writes of all addresses. */
+        /** Returns the backlog of uncommitted writes of all addresses. */
         PageWriteBacklog backlog();
 
-        /** What is written from now on is one batch more. */
+        /** Starts a new batch, to which the following writes belong. */
         void beginBatch();
 
         void write(PagedMessage message) throws Exception;
 
-        /** Calls once: when all that was written so far is committed, or when it is known that it may never be. Does not block. */
+        /**
+         * Invokes the callback exactly once: when everything written so far is committed, or when it is known that it
+         * may never be. Does not block.
+         */
         void whenCommitted(LogCallback callback);
 
-        /** The oldest batch is committed, and may be seen. Does not block. */
+        /** Records that the oldest batch is committed and may become visible to consumers. Does not block. */
         void batchCommitted();
 
-        /** Ends the leadership. */
+        /** Makes this node step down as leader. */
         void fence(String reason);
     }
 
-    /** @param pages may still be under construction: they are asked for nothing before the first message */
+    /**
+     * Creates a writer.
+     *
+     * @param pages may still be under construction; it is not used before the first message arrives
+     */
     PageWriter(
             Pages pages,
             int creditBytes,
@@ -124,8 +135,8 @@ final class PageWriter extends PageTimedWriter {
             boolean useFlowControl) {
         var needed = Math.min(message.getEncodeSize() + PageReadWriter.SIZE_RECORD, getMaxCredits());
         if (tx != null) {
-            // its commit record has to follow the page in the log; not under our lock, for which the callback thread
-            // waits
+            // The transaction's commit record must follow the page write in the log. This call is made outside our
+            // lock, because the callback thread waits for that lock.
             tx.delay();
         }
         if (!hasQueueWithoutGate) {
@@ -199,7 +210,7 @@ final class PageWriter extends PageTimedWriter {
         return credits.availablePermits();
     }
 
-    /** Under the lock. */
+    /** Schedules a write of the gathered messages if one is needed and allowed. The caller must hold the lock. */
     private void book() {
         if (booked || gathered.isEmpty() || batchesInFlight >= BATCHES_IN_FLIGHT_MAX) {
             return;
@@ -216,7 +227,7 @@ final class PageWriter extends PageTimedWriter {
         }
     }
 
-    /** On the thread of the pages. */
+    /** Writes the next batch. Runs on the paging thread. */
     @Override
     public void run() {
         var storageLock = storage.closeableReadLock(true);
@@ -248,7 +259,7 @@ final class PageWriter extends PageTimedWriter {
                 }
             }
         } catch (Exception | Error e) {
-            // the page in memory and the page in the log may differ now
+            // The page in memory may now differ from the page in the Raft log.
             pages.fence("failed to write the pages of " + pages.name() + ": " + e);
             fail(batch, e);
             return;
@@ -271,7 +282,11 @@ final class PageWriter extends PageTimedWriter {
         }
     }
 
-    /** A last-value queue is Artemis' own and shows what it reads: nothing may be read meanwhile, and this is the thread that reads. */
+    /**
+     * Blocks until all batches in flight have completed. A last-value queue is Artemis' own implementation and delivers
+     * whatever it reads, so no page may be read before the commit. Blocking prevents that, because this is the thread
+     * that reads the pages.
+     */
     private void awaitCommits() {
         lock.lock();
         try {
@@ -299,7 +314,8 @@ final class PageWriter extends PageTimedWriter {
     }
 
     private void complete(List<Write> batch) {
-        // first, because whoever sees the message may acknowledge it, and the last acknowledgement ends the paging
+        // Update the count first: a consumer may acknowledge a message as soon as it is visible, and the last
+        // acknowledgement ends paging.
         pending.addAndGet(-batch.size());
         pages.batchCommitted();
         batch.forEach(write -> pages.answers().committed(write.answer()));
@@ -309,7 +325,8 @@ final class PageWriter extends PageTimedWriter {
     private void fail(List<Write> batch, Throwable reason) {
         pending.addAndGet(-batch.size());
         try {
-            // not here: a transaction or a sender may hold a lock that waits for the log, or for the storage manager
+            // Use another thread, because a transaction or a sender may hold a lock while it waits for the log or for
+            // the storage manager.
             executor.execute(() -> batch.forEach(write -> refuse(write, reason)));
         } catch (RejectedExecutionException e) {
             LOG.debug(
@@ -354,7 +371,10 @@ final class PageWriter extends PageTimedWriter {
         }
     }
 
-    /** What has been gathered is still written: its senders wait for an answer. */
+    /**
+     * Stops the writer. Messages that were already gathered are still written, because their senders are waiting for a
+     * response.
+     */
     @Override
     @SuppressWarnings("UnsynchronizedOverridesSynchronized")
     public void stop() {

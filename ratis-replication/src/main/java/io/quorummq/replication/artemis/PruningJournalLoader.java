@@ -20,12 +20,19 @@ final class PruningJournalLoader implements LoaderCallback {
     private final @Nullable TransactionFailureCallback failures;
     private final long pruneAfterBytes;
 
-    /** Kept to the end: a transaction may commit an update of a record after that was deleted. */
+    /**
+     * The IDs of deleted records. They are kept until loading ends, because a transaction may commit an update to a
+     * record after the record was deleted.
+     */
     private final LongHashSet deleted = new LongHashSet();
 
     private long bytesSincePruning;
 
-    /** @param pruneAfterBytes how much heap the records that are added between two prunings may take */
+    /**
+     * Creates a loader.
+     *
+     * @param pruneAfterBytes the heap that newly added records may occupy before deleted records are pruned again
+     */
     PruningJournalLoader(
             SparseArrayLinkedList<RecordInfo> records,
             List<PreparedTransactionInfo> prepared,
@@ -56,7 +63,7 @@ final class PruningJournalLoader implements LoaderCallback {
         deleted.add(id);
     }
 
-    /** Also to be called when the whole journal has been read. */
+    /** Drops the deleted records. Must also be called once the whole journal has been read. */
     void prune() {
         if (!deleted.isEmpty()) {
             records.remove(record -> deleted.contains(record.id));

@@ -17,20 +17,30 @@ import org.apache.activemq.artemis.core.journal.impl.JournalImpl;
 import org.apache.activemq.artemis.core.persistence.impl.journal.JournalRecordIds;
 
 /**
- * Finds out, before an engine is started, whether it could load the stored queues and the journal within its budget. Without this
- * check the node would end with an {@code OutOfMemoryError}, and again at each restart. It only reads.
+ * Checks, before the engine starts, whether the stored queues and the journal can be loaded within the memory budget.
+ * Without this check the node would fail with an {@code OutOfMemoryError}, and would do so again at every restart. The
+ * check does not modify any file.
  */
 public final class RecoveryCheck {
-    /** A node without queues, with the two newest segments of its Raft log. */
+    /** The heap that a node without queues needs, including the two newest segments of its Raft log. */
     private static final long BASE_BYTES = 40L << 20;
 
-    /** A byte of the journal takes at most about this much heap. Smaller journals than that allows are not read here. */
+    /**
+     * The approximate maximum of heap bytes per journal byte. A journal that fits even at this ratio is not read by
+     * this check.
+     */
     private static final int JOURNAL_EXPANSION_MAX = 3;
 
-    /** Only what would certainly not work is rejected: a node that is merely short of memory can still drain its queues. */
+    /**
+     * The share of the heap that loading may use. Only a start that would certainly fail is rejected, because a node
+     * that is merely short of memory can still drain its queues.
+     */
     private static final int LOADABLE_PERCENT = 90;
 
-    /** The heap that is named leaves room for clients and for reading pages. */
+    /**
+     * The share of the recommended heap size that loading would use. The rest is left for clients and for reading
+     * pages.
+     */
     private static final int RECOMMENDED_PERCENT = 60;
 
     private final FencingErrorListener errors;
@@ -77,7 +87,7 @@ public final class RecoveryCheck {
             if (file.size() >= JournalImpl.SIZE_HEADER) {
                 var header = file.map(0, JournalImpl.SIZE_HEADER);
                 var version = header.getInt();
-                header.getInt(); // the user's version
+                header.getInt(); // Skip the user version.
                 journal.add(new JournalFileImpl(file, header.getLong(), version));
             }
             file.close();

@@ -26,14 +26,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A handle on one replicated file, as Artemis uses it. Bytes are copied before a write returns, since Artemis uses its buffers again.
+ * An Artemis sequential file that is backed by one replicated file. Bytes are copied before a write returns, because
+ * Artemis reuses its buffers.
  *
- * <p>The {@code sync} of a write without a callback does not wait: all files share one ordered log, so the records that somebody
- * waits for are committed only after everything that was written before them, to any file.
+ * <p>A direct write without a callback does not wait even if {@code sync} is set. All files share one ordered Raft log,
+ * so a record that a client waits for is committed only after everything that was written before it, to any file.
  */
 final class ReplicatedFile implements SequentialFile {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicatedFile.class);
-    /** One entry, and small enough to be an ordinary object to the garbage collector of each node. */
+    /**
+     * The size of a chunk. It fits in one log entry and is small enough for the garbage collector of every node to
+     * treat it as a regular object.
+     */
     private static final int PIECE_BYTES = 256 << 10;
 
     private static final int PIECES_IN_A_TURN = 4;
@@ -106,7 +110,10 @@ final class ReplicatedFile implements SequentialFile {
         }
     }
 
-    /** After the end of this leadership it is left to the next leader, which finds the file without an owner. */
+    /**
+     * Deletes the file. If this node is no longer the leader, the deletion is left to the next leader, which finds the
+     * file orphaned.
+     */
     @Override
     public synchronized void delete() throws IOException {
         close();
@@ -153,7 +160,7 @@ final class ReplicatedFile implements SequentialFile {
         }
     }
 
-    /** Never throws: a failure is the callback's. */
+    /** Writes the bytes. Never throws; a failure is reported to the callback. */
     @Override
     public void writeDirect(ByteBuffer bytes, boolean sync, IOCallback callback) {
         try {
@@ -182,7 +189,10 @@ final class ReplicatedFile implements SequentialFile {
         }
     }
 
-    /** A compaction writes whole files, and senders would wait for all of them: it waits for each megabyte, and they get in between. */
+    /**
+     * Writes the bytes one megabyte at a time and waits for each commit, so that producers' writes can get in between.
+     * Journal compaction writes whole files, and producers would otherwise wait for all of that data.
+     */
     private void writeInTurns(ByteBuffer bytes) throws IOException {
         while (bytes.hasRemaining()) {
             for (var pieces = 0; pieces < PIECES_IN_A_TURN && bytes.hasRemaining(); pieces++) {
@@ -263,7 +273,10 @@ final class ReplicatedFile implements SequentialFile {
         return position;
     }
 
-    /** The bytes of one sender are followed by the record that the sender's answer waits for. */
+    /**
+     * Waits until earlier writes are committed. A file that holds one sender's data does not wait, because its bytes
+     * are followed in the log by the record that the sender's response waits for.
+     */
     @Override
     public void sync() throws IOException {
         if (directory.writing() == Writing.ESSENTIAL) {
@@ -272,8 +285,9 @@ final class ReplicatedFile implements SequentialFile {
     }
 
     /**
-     * Artemis asks an open file of a journal only to load it, and then looks for a record at each byte: not through megabytes of zeros
-     * while all wait for the next leader.
+     * Returns the file's size, or only its used length for an open journal file. Artemis asks for the size of an open
+     * journal file only to load it, and then searches for a record at every byte. Scanning megabytes of zeros would
+     * prolong a failover.
      */
     @Override
     public synchronized long size() {
@@ -306,7 +320,7 @@ final class ReplicatedFile implements SequentialFile {
         return new ReplicatedFile(directory, name);
     }
 
-    /** Appends its bytes to the other file. */
+    /** Appends the contents of this file to the target file. */
     @Override
     public void copyTo(SequentialFile target) throws Exception {
         var source = cloneFile();
@@ -348,7 +362,7 @@ final class ReplicatedFile implements SequentialFile {
         return failure;
     }
 
-    /** Tells Artemis what became of a write. */
+    /** Reports the outcome of a write to Artemis' I/O callback. */
     private record Confirmation(IOCallback callback, boolean isAwaited) implements LogCallback {
 
         @Override

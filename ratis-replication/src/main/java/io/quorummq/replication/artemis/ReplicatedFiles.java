@@ -17,10 +17,12 @@ import org.apache.activemq.artemis.core.io.SequentialFileFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One directory of replicated files, for Artemis. It has no buffer of its own: the log gathers what many threads write.
+ * An Artemis file factory for one directory of replicated files. It has no buffer of its own, because the Raft log
+ * batches the writes of many threads.
  *
- * <p>Artemis also knows a context for each page write ({@code supportsIndividualContext}). It stays off: the write would join what
- * its sender's answer waits for only after that answer was queued, and the answer would go out before the commit.
+ * <p>Artemis can also use a separate context for each page write ({@code supportsIndividualContext}). That option stays
+ * off: the write would be added to the operations that the sender's response waits for only after the response was
+ * queued, so the response would be sent before the commit.
  */
 final class ReplicatedFiles implements SequentialFileFactory {
     private static final int WRITES_MAX = 500;
@@ -31,15 +33,22 @@ final class ReplicatedFiles implements SequentialFileFactory {
     private final File localName;
     private final Writing writing;
 
-    /** What a write means to the rest of the engine. */
+    /** Describes how much the rest of the engine depends on a write. */
     enum Writing {
-        /** A write that is left out would leave a hole: it waits for room as long as this node leads. */
+        /** Skipping the write would leave a hole, so it waits for capacity for as long as this node is the leader. */
         ESSENTIAL,
-        /** The bytes of one sender, who can be refused, and who hears "ok" only after a later record of the journal. */
+        /**
+         * The write holds the data of one sender. It can be rejected, and the sender is acknowledged only after a later
+         * journal record.
+         */
         OF_ONE_SENDER
     }
 
-    /** @param local under which name a file would lie on the local disk: for messages and for nothing else */
+    /**
+     * Creates a factory.
+     *
+     * @param local the local directory under which the files would be stored; used only in log and error messages
+     */
     ReplicatedFiles(FencingErrorListener errors, String directory, File local, Writing writing) {
         this.errors = errors;
         this.files = errors.files();
@@ -60,7 +69,9 @@ final class ReplicatedFiles implements SequentialFileFactory {
         return files.findOrCreate(name(file));
     }
 
-    /** There Artemis says of each record whether somebody waits for it. */
+    /**
+     * Returns whether this is the message journal, for which Artemis indicates whether a client waits for each record.
+     */
     boolean isMessageJournal() {
         return directory.equals(ReplicatedJournals.MESSAGES);
     }
@@ -73,7 +84,7 @@ final class ReplicatedFiles implements SequentialFileFactory {
         return writing;
     }
 
-    /** Returns when everything written before, to whatever file, is committed. */
+    /** Blocks until all earlier writes, to any file, are committed. */
     void sync() throws IOException {
         files.sync();
     }
@@ -123,7 +134,7 @@ final class ReplicatedFiles implements SequentialFileFactory {
 
     @Override
     public void onIOError(Throwable failure, @Nullable String message, @Nullable String file) {
-        // Artemis reports whatever keeps it from reading a page
+        // Artemis reports every failure to read a page, including a page that was deleted during the read.
         if (!(failure instanceof DeletedWhileReadException)) {
             errors.onIOException(failure, message, file);
         }
@@ -181,7 +192,7 @@ final class ReplicatedFiles implements SequentialFileFactory {
         return localName;
     }
 
-    /** There are no directories, only names. */
+    /** Does nothing, because the replicated store has file names but no directories. */
     @Override
     public void createDirs() {}
 

@@ -23,7 +23,7 @@ import org.apache.activemq.artemis.core.postoffice.Binding;
 import org.apache.activemq.artemis.core.server.files.FileStoreMonitor;
 import org.apache.activemq.artemis.utils.collections.SparseArrayLinkedList;
 
-/** Artemis' journals and large messages in replicated files. */
+/** An Artemis storage manager that keeps the journals and large messages in replicated files. */
 final class ReplicatedJournals extends JournalStorageManager {
     static final String MESSAGES = "journal";
     static final String BINDINGS = "bindings";
@@ -35,7 +35,7 @@ final class ReplicatedJournals extends JournalStorageManager {
     private final File local;
     private final long pruneAfterBytes;
 
-    /** New queues by the transaction that Artemis has yet to commit. */
+    /** The IDs of new queues, keyed by the transaction that Artemis has yet to commit. */
     private final Map<Long, Long> visible = new ConcurrentHashMap<>();
 
     ReplicatedJournals(Storage.Engine engine, FencingErrorListener errors, File local) {
@@ -47,11 +47,14 @@ final class ReplicatedJournals extends JournalStorageManager {
                 engine.server().getIOExecutorFactory(),
                 errors);
         this.local = local;
-        // the page cache is still empty while the journal is loaded
+        // The page cache is still empty while the journal is loaded, so its share of the heap can be used.
         this.pruneAfterBytes = engine.paging().budget().bytes(Share.PAGE_CACHE);
     }
 
-    /** Runs while the super class is constructed: nothing of ours is there but what was handed up to it. */
+    /**
+     * Creates the journals. This runs in the superclass constructor, so no field of this class is initialized yet and
+     * only the values passed to the superclass are available.
+     */
     @Override
     protected void init(Configuration config, IOCriticalErrorListener onCriticalError) {
         var errors = (FencingErrorListener) onCriticalError;
@@ -111,13 +114,13 @@ final class ReplicatedJournals extends JournalStorageManager {
         largeMessagesFactory = new ReplicatedFiles(errors, LARGE_MESSAGES, names, Writing.OF_ONE_SENDER);
     }
 
-    /** There are only names. */
+    /** Does nothing, because the replicated store has file names but no directories. */
     @Override
     protected void createDirectories() {}
 
     /**
-     * Returns when it is committed. Inherited, it would be waited for by the context of the calling thread; for an AMQP sender
-     * that makes a queue this is not the context that its message waits for.
+     * Blocks until the transaction is committed. The inherited method would leave the wait to the operation context of
+     * the calling thread. For an AMQP sender that creates a queue, that is not the context that its message waits for.
      */
     @Override
     public void commitBindings(long transaction) throws Exception {
@@ -126,7 +129,10 @@ final class ReplicatedJournals extends JournalStorageManager {
         }
     }
 
-    /** Artemis routes messages to a new queue before it commits it; without the queue they are lost. */
+    /**
+     * Stores and commits a new queue immediately. Artemis routes messages to a new queue before it commits the queue,
+     * and those messages would be lost if the queue were.
+     */
     @Override
     public void addQueueBinding(long transaction, Binding binding) throws Exception {
         super.addQueueBinding(transaction, binding);
@@ -149,7 +155,7 @@ final class ReplicatedJournals extends JournalStorageManager {
         return new CompletionContext(of);
     }
 
-    /** The disk that may run full is the one of the replicated files. */
+    /** Monitors the disk of the replicated files, because that is the disk that can fill up. */
     @Override
     public void injectMonitor(FileStoreMonitor monitor) throws Exception {
         monitor.addStore(local);

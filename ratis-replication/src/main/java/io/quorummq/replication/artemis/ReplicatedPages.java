@@ -27,12 +27,18 @@ import org.apache.activemq.artemis.utils.actors.ArtemisExecutor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Pages in replicated files: a directory of names for each address, with the address in a file of its own. */
+/**
+ * An Artemis paging store factory that keeps pages in replicated files. Each address has its own directory prefix, with
+ * a file that holds the address name.
+ */
 final class ReplicatedPages extends PagingStoreFactoryNIO {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicatedPages.class);
     private static final String PAGES = "paging";
 
-    /** When a write is tried again that found the storage manager locked. Nothing is gathered by time, as Artemis does. */
+    /**
+     * The delay before retrying a write that found the storage manager locked. Unlike in Artemis, writes are not
+     * batched by time.
+     */
     private static final long RETRY_NANOS = 1_000_000;
 
     private final Storage.Engine engine;
@@ -65,7 +71,10 @@ final class ReplicatedPages extends PagingStoreFactoryNIO {
         return new ReplicatedPagingStore(engine, this, errors.files(), answers, address, settings, null, executor);
     }
 
-    /** Artemis asks twice while it starts, and throws the first answer away after it has read the last page of each address. */
+    /**
+     * Loads the paging stores, but only once the paging manager has started. Artemis calls this twice during startup,
+     * and discards the first result after reading the last page of each address.
+     */
     @Override
     public List<PagingStore> reloadStores(HierarchicalRepository<AddressSettings> settings) throws IOException {
         if (!getPagingManager().isStarted()) {
@@ -131,7 +140,7 @@ final class ReplicatedPages extends PagingStoreFactoryNIO {
         ((ReplicatedFiles) directory).deleteAll();
     }
 
-    /** The journals say which disk is to be watched. */
+    /** Does nothing, because the storage manager already registers the disk to monitor. */
     @Override
     public void injectMonitor(FileStoreMonitor monitor) {}
 }

@@ -15,7 +15,10 @@ import org.apache.activemq.artemis.core.settings.impl.AddressSettings;
 import org.apache.activemq.artemis.utils.actors.ArtemisExecutor;
 import org.jspecify.annotations.Nullable;
 
-/** The replicated pages of one address: what was written to them is accepted, and seen, when it is committed. */
+/**
+ * The paging store of one address, backed by replicated files. A paged message is acknowledged to its sender, and
+ * becomes visible to consumers, only once its write is committed.
+ */
 final class ReplicatedPagingStore extends EnginePagingStore implements PageWriter.Pages {
     private final LeaderFiles files;
     private final PageAnswers answers;
@@ -57,13 +60,19 @@ final class ReplicatedPagingStore extends EnginePagingStore implements PageWrite
         commits.begin(nextPosition());
     }
 
-    /** Artemis puts the message on the page in memory, for all to read, before it writes it. */
+    /**
+     * Writes a message to the current page. Artemis adds the message to the in-memory page, where it can be read,
+     * before writing it to the file.
+     */
     @Override
     public void write(PagedMessage message) throws Exception {
         directWritePage(message, false, false);
     }
 
-    /** Whether the pages of the messages are still the current one or not: it is everything written so far. */
+    /**
+     * Invokes the callback once everything written so far is committed, whether or not the messages are on the current
+     * page.
+     */
     @Override
     public void whenCommitted(LogCallback callback) {
         files.barrier(callback);
@@ -82,7 +91,7 @@ final class ReplicatedPagingStore extends EnginePagingStore implements PageWrite
         files.fence(reason);
     }
 
-    /** Where the next message goes, or before it, if it opens another page. */
+    /** Returns the position of the next message, or an earlier position if that message opens a new page. */
     private PageCommits.Position nextPosition() {
         var page = getCurrentPage();
         return page == null
@@ -105,7 +114,7 @@ final class ReplicatedPagingStore extends EnginePagingStore implements PageWrite
         return new PageCommits.Position(message.getPageNumber(), message.getMessageNumber());
     }
 
-    /** Called while the super class is constructed. */
+    /** Creates the page writer. This is called from the superclass constructor. */
     @Override
     protected PageTimedWriter createPageTimedWriter(ScheduledExecutorService timer, long retryNanos) {
         var writer = new PageWriter(this, getPageSizeBytes(), getStorageManager(), timer, getExecutor(), retryNanos);

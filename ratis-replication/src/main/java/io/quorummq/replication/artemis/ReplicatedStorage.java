@@ -13,9 +13,12 @@ import org.apache.activemq.artemis.core.paging.PagingStoreFactory;
 import org.apache.activemq.artemis.core.persistence.StorageManager;
 import org.apache.activemq.artemis.core.server.NodeManager;
 
-/** The engine's files in the replicated store, for one leadership. */
+/** Stores the Artemis engine's files in the replicated store for the duration of one leadership. */
 public final class ReplicatedStorage implements Storage {
-    /** Artemis' default keeps every journal file it ever made. */
+    /**
+     * The number of journal files that are kept for reuse. By default, Artemis keeps every journal file it ever
+     * created.
+     */
     private static final int JOURNAL_POOL_FILES = 10;
 
     private final FencingErrorListener errors;
@@ -23,9 +26,12 @@ public final class ReplicatedStorage implements Storage {
     private final Path disk;
 
     /**
-     * @param files the view of this leadership, and of no other
-     * @param group the Raft group, whose id is the broker's on every node
-     * @param disk an existing directory on the disk of the replicated files, whose free space decides whether senders are let in
+     * Creates the storage.
+     *
+     * @param files the view of the files that belongs to this leadership and to no other
+     * @param group the ID of the Raft group, which is the broker's node ID on every node
+     * @param disk an existing directory on the disk of the replicated files; its free space determines whether
+     *     producers are blocked
      */
     public ReplicatedStorage(LeaderFiles files, UUID group, Path disk) {
         this.errors = new FencingErrorListener(files);
@@ -43,7 +49,10 @@ public final class ReplicatedStorage implements Storage {
         return journals;
     }
 
-    /** What is "ok" without a commit elsewhere is not here. */
+    /**
+     * Overrides or rejects the settings that do not work with replication. In particular, Artemis must never
+     * acknowledge a write before it is committed.
+     */
     private static void settle(Configuration config) {
         if (config.getJournalRetentionLocation() != null) {
             throw new ConfigurationException(
@@ -57,7 +66,7 @@ public final class ReplicatedStorage implements Storage {
         }
     }
 
-    /** Artemis would take files of another size for damaged and remove them. */
+    /** Rejects a changed journal file size. Artemis would treat files of another size as damaged and remove them. */
     private void requireSameFileSize(int bytes) {
         var files = errors.files();
         for (var name : files.list(ReplicatedJournals.MESSAGES + "/")) {

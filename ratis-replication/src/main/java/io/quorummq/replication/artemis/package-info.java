@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** What Artemis writes, in the replicated files: journals, large messages, pages. */
+/** Stores Artemis' journals, large messages and pages in replicated files. */
 @NullMarked
 package io.quorummq.replication.artemis;
 

@@ -14,30 +14,35 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Files of another program that a new cluster begins with. They are read twice, and again for each further node; whatever of them
- * changes meanwhile is noticed.
+ * Imports the files of another broker as the initial state of a new cluster. The files are read twice, and once more
+ * for each additional node. Any change to them in the meantime is detected.
  */
 public final class Adoption implements AutoCloseable {
     private final FirstState state;
     private final OpenFile open = new OpenFile();
 
-    /** @param files by the names that they get in the replicated store */
+    /**
+     * Reads the files and computes their checksums.
+     *
+     * @param files the source paths, keyed by the names that the files get in the replicated store
+     */
     public Adoption(SortedMap<String, Path> files) throws IOException {
         var contents = new TreeMap<FileName, FirstState.Content>();
         files.forEach((name, path) -> contents.put(new FileName(name), new Content(path)));
         state = new FirstState(contents);
     }
 
-    /** Equal for equal files: all nodes that form a cluster must begin with the same. */
+    /** Returns a hash of the files. All nodes that form a cluster must start with the same hash. */
     public String hash() {
         return state.hash();
     }
 
     /**
-     * Copies all of them.
+     * Copies all files into a new store.
      *
-     * @param files where the new node will open its store: absent or empty
-     * @throws IOException a file changed or cannot be read, or the copy cannot be written: nothing is left
+     * @param files the directory in which the new node will open its store; must be absent or empty
+     * @throws IOException if a file changed or cannot be read, or the copy cannot be written; the partial copy is
+     *     removed
      */
     public void into(Path files) throws IOException {
         try {
@@ -76,7 +81,7 @@ public final class Adoption implements AutoCloseable {
         }
     }
 
-    /** The one that is being read; there may be more files than descriptors. */
+    /** Keeps only the file that is currently being read open, because there may be more files than file descriptors. */
     private static final class OpenFile implements AutoCloseable {
         private @Nullable Path path;
         private @Nullable FileChannel channel;

@@ -30,13 +30,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Puts this replica's files aside while it goes on, as they are at one entry of the log.
+ * Takes an online backup of this replica's files, consistent as of one Raft log entry.
  *
- * <p>The last checkpoint is copied as an installation copies it, from files that change meanwhile; then the log is redone over the
- * copy until it has passed all that changed, and a checkpoint of the copy ends it.
+ * <p>The last checkpoint is copied in the same way as in a snapshot transfer, from files that keep changing. The log is
+ * then replayed over the copy until it has covered all of those changes, and a checkpoint of the copy completes the
+ * backup.
  */
 public final class Backup {
-    /** Where the files are in a backup. */
+    /** The subdirectory of a backup that holds the files. */
     static final String FILES = "files";
 
     private static final Logger LOG = LoggerFactory.getLogger(Backup.class);
@@ -47,7 +48,11 @@ public final class Backup {
     private final String shard;
     private final InstantSource wall;
 
-    /** @param log of the group as it is open now, see {@link RaftMember#committedLog} */
+    /**
+     * Creates a backup writer.
+     *
+     * @param log supplies the log of the currently open Raft group; see {@link RaftMember#committedLog}
+     */
     public Backup(Supplier<CommittedLog> log, StoreState state, UUID cluster, String shard, InstantSource wall) {
         this.log = log;
         this.state = state;
@@ -57,13 +62,13 @@ public final class Backup {
     }
 
     /**
-     * Writes a backup that holds all that was acknowledged before a verification entry. Takes as long as copying all files; what
-     * is written of a backup that fails is taken away again.
+     * Writes a backup that contains everything acknowledged before a verification entry. This takes as long as copying
+     * all files. If the backup fails, the partial output is removed.
      *
-     * @param barrier where a {@link RaftMember#verify} that was begun with the backup has come to stand
+     * @param barrier the log position of a {@link RaftMember#verify} that was started for this backup
      * @param limit how long this replica may take to apply the barrier
-     * @param directory absent or empty
-     * @throws IOException there is no backup, and why
+     * @param directory the target directory; must be absent or empty
+     * @throws IOException if no backup was created; the message gives the reason
      */
     public BackupNote write(LogPosition barrier, Duration limit, Path directory)
             throws IOException, InterruptedException {
@@ -124,7 +129,7 @@ public final class Backup {
         var hold = entries.hold();
         try {
             var redoUntil = indexMin;
-            // without a checkpoint the log still tells all
+            // Without a checkpoint, the log still contains the whole history.
             if (source.checkpointed().index() >= 0) {
                 redoUntil = Math.max(indexMin, copyCheckpoint(source, disk));
             }

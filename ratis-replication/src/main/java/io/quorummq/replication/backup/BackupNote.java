@@ -16,7 +16,10 @@ import java.util.HexFormat;
 import java.util.Map;
 import java.util.UUID;
 
-/** What a backup says about itself, in {@code backup.properties}; written last, so that a backup with it is whole. */
+/**
+ * The metadata of a backup, stored in {@code backup.properties}. The file is written last, so its presence means that
+ * the backup is complete.
+ */
 public record BackupNote(UUID cluster, String shard, TableHash state, Instant taken) {
     /** The name of the file. */
     public static final String FILE = "backup.properties";
@@ -41,7 +44,12 @@ public record BackupNote(UUID cluster, String shard, TableHash state, Instant ta
         SyncedFiles.syncDirectory(directory);
     }
 
-    /** @throws IOException the directory holds no whole backup that this program can read, and why */
+    /**
+     * Reads the metadata of a backup.
+     *
+     * @throws IOException if the directory holds no complete backup that this version can read; the message gives
+     *     the reason
+     */
     static BackupNote read(Path directory) throws IOException {
         var file = directory.resolve(FILE);
         if (!Files.exists(file)) {

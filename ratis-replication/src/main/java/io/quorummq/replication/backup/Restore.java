@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes the files of a node of a new cluster from a backup. All nodes that form it are made from the same backup, so that they
- * begin with the same state; a node without it would have to be admitted later.
+ * Restores a backup as the files of a node in a new cluster. All founding nodes are restored from the same backup, so
+ * that they start with the same state. A node without the backup would have to be admitted later.
  */
 public final class Restore {
     private static final Logger LOG = LoggerFactory.getLogger(Restore.class);
@@ -26,10 +26,11 @@ public final class Restore {
     private Restore() {}
 
     /**
-     * Reads and checks the whole backup while copying it.
+     * Copies the backup, verifying all of it in the process.
      *
-     * @param files where the new node will open its store: absent or empty
-     * @throws IOException the backup is incomplete, damaged or of a newer program, or there are files already: nothing is left
+     * @param files the directory in which the new node will open its store; must be absent or empty
+     * @throws IOException if the backup is incomplete, damaged or from a newer version, or the directory already
+     *     contains files; no partial copy is left behind
      */
     public static BackupNote into(Path files, Path backup) throws IOException {
         var note = BackupNote.read(backup);
@@ -46,7 +47,7 @@ public final class Restore {
         }
     }
 
-    /** Makes the files of a node that has none; what is written of a copy that fails is taken away again. */
+    /** Creates the files of a node that has none. If the copy fails, the partial output is removed. */
     static void copy(Path files, ByteBuffer manifest, Blocks source) throws IOException {
         Backup.requireEmpty(files);
         var existed = Files.exists(files);
@@ -58,7 +59,7 @@ public final class Restore {
                 copy.accept(block, source.read(block));
             }
             copy.complete(-1);
-            // lets the copy take its place
+            // Opening the store moves the copy into place.
             Store.open(disk, StoreSettings.DEFAULT).close();
             whole = true;
         } finally {
@@ -68,7 +69,7 @@ public final class Restore {
         }
     }
 
-    /** Where the bytes come from. */
+    /** Supplies the blocks to copy. */
     interface Blocks {
         ByteBuffer read(SnapshotImport.Block block) throws IOException;
     }

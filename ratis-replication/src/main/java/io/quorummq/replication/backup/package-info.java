@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** A replica's files put aside while it goes on, and a new cluster's files made from them. */
+/** Takes online backups of a replica's files, and creates the files of a new cluster from a backup. */
 @NullMarked
 package io.quorummq.replication.backup;
 

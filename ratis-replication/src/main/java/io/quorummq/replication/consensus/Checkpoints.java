@@ -6,7 +6,7 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Asks for a checkpoint when enough was logged since the last one, or enough time went by. */
+/** Requests a checkpoint when enough data has been logged, or enough time has passed, since the last one. */
 final class Checkpoints {
     private static final Logger LOG = LoggerFactory.getLogger(Checkpoints.class);
 
@@ -47,12 +47,15 @@ final class Checkpoints {
                         >= settings.checkpointInterval().toNanos();
     }
 
-    /** Leaves it to the next {@link #requestIfDue}: for whoever holds the lock of Ratis. */
+    /** Defers the request to the next {@link #requestIfDue}. This is for callers that hold the Ratis lock. */
     void requestAtNextLook() {
         checkpoints.want();
     }
 
-    /** Begins one soon, unless one is running. Waits for a thread of Ratis that needs its lock. */
+    /**
+     * Starts a checkpoint soon, unless one is running. This waits for a Ratis thread that needs the Ratis lock, so the
+     * caller must not hold that lock.
+     */
     void request() {
         if (!checkpoints.want()) {
             return;

@@ -4,15 +4,21 @@ package io.quorummq.replication.consensus;
 import io.quorummq.replication.store.Store;
 import java.io.IOException;
 
-/** The entries of the log that are committed, for those who redo them over a copy of the files. */
+/** Gives access to the committed entries of the Raft log, so that they can be replayed over a copy of the files. */
 public interface CommittedLog {
-    /** Keeps all entries that are there now, until closed, unless the disk gets short; then redoing them fails. */
+    /**
+     * Retains all current entries until the hold is closed. If disk space runs low, they are purged anyway and
+     * replaying them fails.
+     */
     Hold hold();
 
-    /** Applies to a store the entries from the one behind its last up to an index, which has to be applied here already. */
+    /**
+     * Replays entries into a store, from the one after its last applied entry up to the given index. This node must
+     * already have applied that index.
+     */
     void redo(Store into, long lastIndex) throws IOException;
 
-    /** A promise about the log. */
+    /** A handle that prevents log entries from being purged until it is closed. */
     interface Hold extends AutoCloseable {
         @Override
         void close();

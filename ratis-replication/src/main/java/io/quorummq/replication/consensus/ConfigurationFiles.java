@@ -23,25 +23,31 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the disk says about a group's members: those it was formed with, and those of the configuration applied last, or got with
- * another replica's files.
+ * Reads and writes the files that record a Raft group's members: the initial members, and the configuration that was
+ * last applied or received in a snapshot transfer.
  *
- * <p>Ratis takes the first ones from its user at each start, and writes the second without an fsync of the directory, going on
- * when that fails and when the file cannot be read. A node with an old configuration could elect a leader with a majority that is
- * none any more; so both are checked here.
+ * <p>Ratis expects the caller to supply the initial members at every start. It writes the last configuration without an
+ * fsync of the directory, and continues if the write fails or the file cannot be read. A node with a stale
+ * configuration could elect a leader with what is no longer a majority, so this class checks both.
  */
 final class ConfigurationFiles {
     private static final Logger LOG = LoggerFactory.getLogger(ConfigurationFiles.class);
     private static final String FIRST = "first-members.properties";
     private static final String APPLIED = "raft-meta.conf";
-    /** A copy of ours: Ratis puts its own file into place also when it found no room for what is in it. */
+    /**
+     * Our own copy of the configuration. Ratis moves its file into place even if the disk had no space for the
+     * contents.
+     */
     private static final String KEPT = "raft-meta.conf.kept";
 
     private static final String MEMBER = "member.";
 
     private ConfigurationFiles() {}
 
-    /** Remembers, durably, with whom the group was formed; nobody for a node that is to be admitted by others. */
+    /**
+     * Durably records the initial members of the group. The list is empty for a node that will be admitted to an
+     * existing group.
+     */
     static void writeFirst(Path shardDirectory, Collection<Member> members) throws IOException {
         var text =
                 new StringBuilder("# The members this node's group was formed with; none if it was admitted later.\n");
@@ -93,7 +99,10 @@ final class ConfigurationFiles {
         }
     }
 
-    /** The configuration last applied; empty before the first, an error where Ratis would silently go on without it. */
+    /**
+     * Returns the last applied configuration, or empty if none has been applied yet. Throws if the file is unreadable,
+     * where Ratis would silently continue without it.
+     */
     static Optional<List<Member>> applied(Path current) throws IOException {
         restore(current);
         var entry = entry(current.resolve(APPLIED));
@@ -102,8 +111,9 @@ final class ConfigurationFiles {
     }
 
     /**
-     * Makes the configuration that Ratis has just written survive a power cut and a full disk. Writes it where Ratis did not: when it
-     * failed, or when it wrote an older one meanwhile, which it does on two threads.
+     * Ensures that the configuration that Ratis has just written survives a power failure and a full disk. Writes the
+     * file itself if Ratis' write failed or if Ratis has since written an older configuration, which can happen because
+     * it writes from two threads.
      */
     static synchronized void makeDurable(Path current, LogEntryProto configuration) throws IOException {
         if (index(current.resolve(KEPT)) < configuration.getIndex()) {
@@ -115,7 +125,10 @@ final class ConfigurationFiles {
         SyncedFiles.syncDirectory(current);
     }
 
-    /** Puts our copy into the place of a file that Ratis has spoilt; without a copy the damage is told by whoever reads the file. */
+    /**
+     * Replaces a configuration file that Ratis has corrupted with our copy. If there is no copy, the damage is reported
+     * when the file is read.
+     */
     private static synchronized void restore(Path current) throws IOException {
         var kept = current.resolve(KEPT);
         if (index(kept) > index(current.resolve(APPLIED))) {
@@ -125,7 +138,7 @@ final class ConfigurationFiles {
         }
     }
 
-    /** Of the entry in the file; -1 where there is none that can be read. */
+    /** Returns the index of the entry in the file, or -1 if the file has no readable entry. */
     private static long index(Path file) {
         try {
             return entry(file).map(LogEntryProto::getIndex).orElse(-1L);
@@ -135,7 +148,10 @@ final class ConfigurationFiles {
         }
     }
 
-    /** The configuration as the source of a snapshot sends it; empty while there is only the one the group was formed with. */
+    /**
+     * Encodes the configuration for the source of a snapshot transfer to send. The result is empty while the group
+     * still has its initial configuration.
+     */
     static byte[] encode(RaftConfiguration configuration) {
         return configuration.getLogEntryIndex() < 0
                 ? new byte[0]
@@ -144,9 +160,9 @@ final class ConfigurationFiles {
     }
 
     /**
-     * Takes the configuration that came with another replica's files, durably, unless a later one is here. An installation jumps over
-     * entries of the log, among which may be a change of members: a node that did not hear of it would take a majority of the
-     * old group for one of the new. Only while the group is closed here.
+     * Durably stores the configuration received in a snapshot transfer, unless this node has a later one. A snapshot
+     * transfer skips log entries, which may include a membership change. A node that missed the change would mistake a
+     * majority of the old group for a majority of the new one. Call this only while the group is closed on this node.
      */
     static void advance(Path current, ByteBuffer configuration) throws IOException {
         if (!configuration.hasRemaining()) {

@@ -4,7 +4,10 @@ package io.quorummq.replication.consensus;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** The Raft log has bad bytes before its end: acknowledged entries may be damaged, so this node must not take part. */
+/**
+ * Thrown when the Raft log is corrupt before its tail. Acknowledged entries may be damaged, so this node must not
+ * participate in the cluster.
+ */
 public final class CorruptLogException extends IOException {
     private static final long serialVersionUID = 1L;
 

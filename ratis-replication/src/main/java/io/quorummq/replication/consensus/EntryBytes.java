@@ -9,13 +9,16 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteOutput;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 
-/** Gets at the array behind an entry's bytes: a read-only view of it would be copied for the checksums, and again for the file. */
+/**
+ * Exposes the array that backs a log entry's bytes. A read-only view would be copied once to compute the checksums and
+ * again to write the file.
+ */
 final class EntryBytes extends ByteOutput {
     private final List<ByteBuffer> lent = new ArrayList<>(1);
 
     private EntryBytes() {}
 
-    /** Not to be written to. */
+    /** Returns the entry's bytes, without copying where possible. The caller must not modify the buffer. */
     static ByteBuffer of(ByteString entry) throws IOException {
         var out = new EntryBytes();
         UnsafeByteOperations.unsafeWriteTo(entry, out);
@@ -33,7 +36,7 @@ final class EntryBytes extends ByteOutput {
         lent.add(bytes.slice());
     }
 
-    // what comes these ways may not be kept
+    // Bytes that are passed to the following methods must not be retained.
 
     @Override
     public void write(byte one) {}

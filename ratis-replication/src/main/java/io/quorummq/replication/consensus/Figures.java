@@ -20,7 +20,10 @@ import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Counts what a node does in its group, through all its openings, and reads from Ratis what only Ratis knows. */
+/**
+ * Collects the replication metrics of one shard on this node, across all restarts of its Raft server. Values that only
+ * Ratis knows are read from Ratis.
+ */
 final class Figures {
     private static final Logger LOG = LoggerFactory.getLogger(Figures.class);
 
@@ -119,7 +122,10 @@ final class Figures {
         return FsyncTimes.Summary.NONE;
     }
 
-    /** Ratis answers matches and names in two calls, both in the order of its senders; a change between the two shows in the sizes. */
+    /**
+     * Returns the lag of each follower. Ratis returns match indexes and follower names in two separate calls, both in
+     * the order of its log appenders. A change between the calls shows up as a size mismatch.
+     */
     List<Lag> lags(RaftServer.Division division) {
         var matches = division.getInfo().getFollowerMatchIndices();
         var followers = division.getInfo().getRoleInfoProto().getLeaderInfo().getFollowerInfoList();

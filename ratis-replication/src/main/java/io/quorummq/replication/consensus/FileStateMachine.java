@@ -35,7 +35,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Applies committed entries to the replicated state in order, and passes on what Raft says about leadership and failures. */
+/**
+ * The Ratis state machine of a shard. It applies committed entries to the replicated state in order, and forwards
+ * Raft's leadership and failure events.
+ */
 final class FileStateMachine extends BaseStateMachine {
     static final Message APPLIED = Message.valueOf(ByteString.copyFromUtf8("A"));
     static final Message DROPPED = Message.valueOf(ByteString.copyFromUtf8("D"));
@@ -55,7 +58,11 @@ final class FileStateMachine extends BaseStateMachine {
     private volatile @Nullable Path currentDirectory;
     private long lastConfigurationTerm;
 
-    /** @param writer the only client whose entries are taken */
+    /**
+     * Creates the state machine.
+     *
+     * @param writer the only Raft client whose entries are accepted
+     */
     FileStateMachine(
             String shard,
             ReplicatedState state,
@@ -111,7 +118,10 @@ final class FileStateMachine extends BaseStateMachine {
         clock.observe(state.clockMillis());
     }
 
-    /** Only this node's own writer writes; the port between nodes would take an entry from any Raft client. */
+    /**
+     * Accepts entries only from this node's own writer. Otherwise any Raft client could submit entries through the peer
+     * port.
+     */
     @Override
     public TransactionContext startTransaction(RaftClientRequest request) throws IOException {
         var transaction = super.startTransaction(request);
@@ -125,7 +135,7 @@ final class FileStateMachine extends BaseStateMachine {
     @Override
     public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
         var entry = transaction.getLogEntry();
-        // on the leader this is the very array the writer filled: nothing is read back or decoded again
+        // On the leader, this is the same array that the writer filled, so nothing is read back or decoded again.
         var data = entry.getStateMachineLogEntry().getLogData();
         Message reply;
         try {
@@ -150,12 +160,12 @@ final class FileStateMachine extends BaseStateMachine {
         return state.apply(index, term, entry) == Outcome.APPLIED ? APPLIED : DROPPED;
     }
 
-    /** Where a verification entry has come to stand, as its reply says. */
+    /** Returns the log position of a verification entry, decoded from its reply. */
     static LogPosition position(Message reply) {
         return LogPosition.decode(reply.getContent().asReadOnlyByteBuffer());
     }
 
-    /** An entry of Raft's own. */
+    /** Advances the applied position past one of Raft's internal entries. */
     @Override
     public void notifyTermIndexUpdated(long term, long index) {
         try {
@@ -167,7 +177,10 @@ final class FileStateMachine extends BaseStateMachine {
         super.notifyTermIndexUpdated(term, index);
     }
 
-    /** Only where halting returns does the exception get anywhere: the division must not go on either. */
+    /**
+     * Halts the process. The returned exception matters only if halting returns, as it does in tests; the Ratis
+     * division must then stop as well.
+     */
     private IllegalStateException applyFailed(long index, long term, Throwable failure) {
         halt.halt(
                 Halt.APPLY_FAILED,
@@ -184,7 +197,8 @@ final class FileStateMachine extends BaseStateMachine {
     @Override
     public long takeSnapshot() throws IOException {
         checkpoints.beginIfWanted();
-        // Ratis would purge up to the index it gets: we do that ourselves, when nobody needs the log any more
+        // Ratis would purge the log up to the returned index. We purge it ourselves once the entries are no longer
+        // needed.
         return RaftLog.INVALID_LOG_INDEX;
     }
 
@@ -193,7 +207,7 @@ final class FileStateMachine extends BaseStateMachine {
         return checkpoints.latest();
     }
 
-    /** Comes right after Ratis has written the configuration down. */
+    /** Makes the new configuration durable. Ratis calls this right after writing the configuration to disk. */
     @Override
     public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto configuration) {
         lastConfigurationTerm = term;
@@ -216,7 +230,10 @@ final class FileStateMachine extends BaseStateMachine {
         }
     }
 
-    /** Comes right after the configuration entry that begins a term, on the same thread. */
+    /**
+     * Reports that this node is ready to act as leader. Ratis calls this right after the configuration entry that
+     * starts a term, on the same thread.
+     */
     @Override
     public void notifyLeaderReady() {
         events.ready(lastConfigurationTerm);
@@ -245,8 +262,8 @@ final class FileStateMachine extends BaseStateMachine {
     public CompletableFuture<@Nullable TermIndex> notifyInstallSnapshotFromLeader(
             RoleInfoProto role, TermIndex firstInLog) {
         if (firstInLog.getIndex() <= 0) {
-            // every node that joins is asked once, also where the log has all it needs; in any other case the leader
-            // would ask for ever until it hears of a state from which it can go on
+            // Ratis asks every joining node once, even if the log has everything that the node needs. In all other
+            // cases, the leader keeps asking until it learns of a state from which it can continue.
             return CompletableFuture.completedFuture(null);
         }
         if (installationAsked.getAndSet(firstInLog.getIndex()) != firstInLog.getIndex()) {
@@ -261,12 +278,14 @@ final class FileStateMachine extends BaseStateMachine {
                 role.getFollowerInfo().getLeaderInfo().getId().getAddress(), firstInLog.getIndex());
     }
 
-    /** The first index the leader still has, when this node's log ends before it. */
+    /**
+     * Returns the first index that the leader still has, if this node's log ends before that index, or -1 otherwise.
+     */
     long installationAsked() {
         return installationAsked.get();
     }
 
-    /** From now on an ending division is no failure. */
+    /** Marks the shutdown as intentional, so that the closing of the Ratis division is not treated as a failure. */
     void expectClose() {
         closing = true;
         checkpoints.close();
@@ -281,7 +300,7 @@ final class FileStateMachine extends BaseStateMachine {
         state.close();
     }
 
-    /** Ratis closed the group, this node being no member of it. */
+    /** Reports that Ratis closed the group because this node is not a member of it. */
     @Override
     public void notifyServerShutdown(RoleInfoProto role, boolean allServers) {
         if (!allServers) {

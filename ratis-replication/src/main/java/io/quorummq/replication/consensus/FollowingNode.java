@@ -13,7 +13,10 @@ import org.apache.ratis.util.ProtoUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What this node's part of Raft says about the leader that it follows. */
+/**
+ * Adapts the local Ratis server to the follower's view of the group: the current leader, the members, and the end of
+ * the local log.
+ */
 final class FollowingNode implements LeaderWatch.Follower {
     private static final Logger LOG = LoggerFactory.getLogger(FollowingNode.class);
 
@@ -48,7 +51,7 @@ final class FollowingNode implements LeaderWatch.Follower {
         return last == null ? LogPosition.START : new LogPosition(last.getTerm(), last.getIndex());
     }
 
-    /** As a leader asks it of the follower that it hands over to. */
+    /** Starts an election with the same request that a leader sends to a follower when it transfers leadership. */
     @Override
     public void standInsteadOf(Member lostLeader) {
         var last = division.getRaftLog().getLastEntryTermIndex();

@@ -30,12 +30,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** This node's own requests to its group, made without a network: entries, checkpoints, members, and who is to lead. */
+/**
+ * Submits this node's own requests to its Raft group in process, without using the network: log entries, checkpoints,
+ * membership changes and leadership transfers.
+ */
 final class GroupClient implements LogSink, Ballot {
     private static final Logger LOG = LoggerFactory.getLogger(GroupClient.class);
     private static final long CHECKPOINT_REQUEST_MILLIS_MAX = 60_000;
     private static final long STEP_DOWN_MILLIS_MAX = 3_000;
-    /** 2^64 divided by the golden ratio: spreads consecutive terms evenly. */
+    /** 2^64 divided by the golden ratio, a multiplier that spreads consecutive terms evenly. */
     private static final long TERM_MIX = 0x9E3779B97F4A7C15L;
 
     private final ClientId id;
@@ -79,7 +82,10 @@ final class GroupClient implements LogSink, Ballot {
         });
     }
 
-    /** What the state machine says to an entry, once that is applied here. */
+    /**
+     * Submits an entry. The future completes with the state machine's reply once the entry has been applied on this
+     * node.
+     */
     CompletableFuture<Message> send(ByteBuffer entry) {
         var request = RaftClientRequest.newBuilder()
                 .setClientId(id)
@@ -142,12 +148,13 @@ final class GroupClient implements LogSink, Ballot {
         if (answering.isEmpty()) {
             return Optional.empty();
         }
-        // another one each time, so that two nodes that cannot serve do not pass the leadership to each other for ever
+        // Vary the choice with the term, so that two nodes that cannot serve do not pass leadership back and forth
+        // forever.
         var mixed = (info.getCurrentTerm() * TERM_MIX) >>> 33;
         return Optional.of(answering.get((int) (mixed % answering.size())));
     }
 
-    /** From now on this node votes, and stands for no election, until its server closes. */
+    /** Stops this node from starting elections until its Raft server closes. The node still votes. */
     void standNoMore() {
         var request = LeaderElectionManagementRequest.newPause(id, self, group, calls.incrementAndGet());
         try {

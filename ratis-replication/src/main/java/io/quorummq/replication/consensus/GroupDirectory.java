@@ -13,7 +13,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 
-/** What a node has on disk of its part in a group, beside the state, and whether it may take part with that. */
+/**
+ * Manages a node's on-disk Raft data for one group, apart from the replicated state, and checks whether the node may
+ * participate with that data.
+ */
 final class GroupDirectory {
     private final LocalNode node;
     private final ShardId shard;
@@ -22,7 +25,12 @@ final class GroupDirectory {
     private final Path directory;
     private final Path raft;
 
-    /** @param members of a group that is being formed; nobody where this node is to be admitted */
+    /**
+     * Describes the directory of a shard.
+     *
+     * @param members the members of a group that is being formed; empty if this node is to be admitted to an
+     *     existing group
+     */
     GroupDirectory(LocalNode node, ShardId shard, List<Member> members) {
         this.node = node;
         this.shard = shard;
@@ -38,15 +46,15 @@ final class GroupDirectory {
     }
 
     /**
-     * With what an opening begins.
+     * The on-disk data from which the Raft group is opened.
      *
-     * @param log its torn tail is cut off
-     * @param first the members the group was formed with
-     * @param last the members it had when this node last heard of a change
+     * @param log the extent of the log after any torn tail has been truncated
+     * @param first the initial members of the group
+     * @param last the members as of the last change that this node knows of
      */
     record Contents(LogTail.Extent log, List<Member> first, List<Member> last) {}
 
-    /** Refuses a directory that this node must not take part with. */
+    /** Validates and prepares the directory. Throws if this node must not participate with its contents. */
     Contents prepare(Formation formation) throws IOException {
         check(formation);
         var last = ConfigurationFiles.applied(current());
@@ -58,7 +66,7 @@ final class GroupDirectory {
         return new Contents(log, first, last.orElse(first));
     }
 
-    /** Where the other members are, as far as this node knows. */
+    /** Returns the endpoints of the other members, as far as this node knows them. */
     List<NodeAddress> others(Contents contents) {
         return (contents.last().isEmpty() ? members : contents.last())
                 .stream()
@@ -67,17 +75,17 @@ final class GroupDirectory {
                         .toList();
     }
 
-    /** All that is Ratis', and of this group only. */
+    /** Returns the Ratis storage directory, which contains only this group's data. */
     Path raft() {
         return raft;
     }
 
-    /** Where Ratis keeps log, vote and configuration. */
+    /** Returns the directory in which Ratis keeps the log, the vote and the configuration. */
     Path current() {
         return raft.resolve(shard.groupId().toString()).resolve("current");
     }
 
-    /** Refuses a directory of another cluster, and a restart without a vote. */
+    /** Rejects a directory that belongs to another cluster, and a restart without a persisted vote. */
     private void check(Formation formation) throws IOException {
         checkGroup();
         var vote = current().resolve("raft-meta");
@@ -103,7 +111,10 @@ final class GroupDirectory {
         }
     }
 
-    /** With whom the group was formed, written down at the first start; nobody for a node that was or will be admitted later. */
+    /**
+     * Returns the initial members of the group, which are recorded at the first start. The list is empty for a node
+     * that was or will be admitted later.
+     */
     private List<Member> firstMembers(Formation formation) throws IOException {
         if (formation == Formation.FIRST_START && members.isEmpty()) {
             throw new IllegalArgumentException("cannot form a Raft group without members");
@@ -123,7 +134,7 @@ final class GroupDirectory {
         return first;
     }
 
-    /** The configuration that came with another replica's files is in force from now on, unless it is an older one. */
+    /** Adopts the configuration received in a snapshot transfer, unless it is older than the current one. */
     void advance(ByteBuffer configuration) throws IOException {
         ConfigurationFiles.advance(current(), configuration);
     }

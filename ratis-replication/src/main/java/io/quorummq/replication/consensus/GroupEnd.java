@@ -4,8 +4,9 @@ package io.quorummq.replication.consensus;
 import java.util.OptionalLong;
 
 /**
- * Why Ratis closed the group on this node: because the node is no member any more, or after a failure. Ratis closes first and
- * tells the first case afterwards, so that the second is known only when no news has come.
+ * Determines why Ratis closed the group on this node: because the node is no longer a member, or because of a failure.
+ * Ratis closes the group first and reports a removal afterward, so a failure is assumed only if no such report arrives
+ * in time.
  */
 final class GroupEnd {
     static final long NEWS_NANOS_MAX = 10_000_000_000L;
@@ -16,30 +17,32 @@ final class GroupEnd {
 
     enum Verdict {
         GOING_ON,
-        /** This node was a member, and is none any more. */
+        /** This node was a member and has been removed. */
         REMOVED,
-        /** It never was one. */
+        /** This node was never a member. */
         NOT_ADMITTED,
         FAILED
     }
 
-    /** Ratis has begun to close the group. */
+    /** Records that Ratis has started to close the group. */
     synchronized void closing(long nowNanos) {
         if (closedNanos.isEmpty()) {
             closedNanos = OptionalLong.of(nowNanos);
         }
     }
 
-    /** Ratis says that the group was closed since this node does not belong to it. */
+    /** Records Ratis' report that the group was closed because this node is not a member. */
     synchronized void notAMember() {
         told = true;
     }
 
     /**
-     * To be asked from the beginning.
+     * Returns the current verdict. Must be polled from startup onward, so that it can tell whether this node was ever a
+     * member.
      *
      * @param closed whether Ratis has finished closing
-     * @param member whether this node is a member by its own configuration; a leader that removed itself is told nothing
+     * @param member whether this node is a member according to its own configuration; needed because a leader that
+     *     removed itself gets no report
      */
     synchronized Verdict verdict(long nowNanos, boolean closed, boolean member) {
         wasMember |= member;

@@ -5,35 +5,42 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.jspecify.annotations.Nullable;
 
-/** What the state machine has to tell of this node's part in its group, on Ratis' threads: nothing here may take time. */
+/**
+ * Receives the state machine's events about this node's role in its Raft group. The methods are called on Ratis threads
+ * and must not block.
+ */
 interface GroupEvents {
-    /** This node leads in this term, and has applied everything of earlier ones. */
+    /** Called when this node is the leader in the given term and has applied all entries of earlier terms. */
     void ready(long term);
 
-    /** This node leads no more. Comes under Ratis' lock, while the term is still the one that ends. */
+    /**
+     * Called when this node stops being the leader. The Ratis lock is held, and the current term is still the one that
+     * is ending.
+     */
     void lost();
 
-    /** Another node leads, or none that is known. Comes under Ratis' lock. */
+    /** Called when another node becomes the leader, or no leader is known. The Ratis lock is held. */
     void leaderChanged();
 
-    /** An entry of the log was applied. */
+    /** Called after a log entry has been applied. */
     void applied(long index, int bytes);
 
     void checkpointBegins();
 
-    /** A checkpoint is durable that ends at this index. */
+    /** Called when a checkpoint that ends at the given index has become durable. */
     void checkpointEnds(long index);
 
     /**
-     * The leader's log begins behind the end of this node's. Comes under Ratis' lock.
+     * Called when the leader's log begins after the end of this node's log. The Ratis lock is held.
      *
-     * @return as long as it is not complete Ratis answers for us; a failed one is asked for again at once; null: no files are needed
+     * @return a future; while it is incomplete, Ratis responds to the leader on our behalf. If it fails, the
+     *     request is repeated immediately. A null result means that no snapshot transfer is needed
      */
     CompletableFuture<@Nullable TermIndex> installationNeeded(String leaderAddress, long firstInLog);
 
-    /** Ratis closes the group here, and nobody has asked it to. */
+    /** Called when Ratis closes the group on this node without having been asked to. */
     void closedByRatis();
 
-    /** It did so since this node is no member of the group. */
+    /** Called when Ratis has closed the group because this node is not a member of it. */
     void notAMember();
 }

@@ -5,18 +5,21 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Ends the process when going on could lose or invent data; the last line of the log says why. */
+/** Terminates the process when continuing could lose or fabricate data. The last line of the log gives the reason. */
 public interface Halt {
-    /** The Raft log or the vote could not be written, or was closed by a failure. */
+    /** The exit code used when the Raft log or the vote could not be written, or a failure closed the log. */
     int LOG_FAILED = 71;
 
-    /** A committed entry could not be applied to the files. */
+    /** The exit code used when a committed entry could not be applied to the files. */
     int APPLY_FAILED = 72;
 
-    /** Does not return in production; a test's implementation records and returns. */
+    /** Halts the process. This does not return in production; test implementations record the call and return. */
     void halt(int exitCode, String reason, @Nullable Throwable cause);
 
-    /** Logs and ends the process at once, without shutdown hooks: they could write. */
+    /**
+     * Returns an implementation that logs the reason and terminates the process immediately. Shutdown hooks are
+     * skipped, because they could write data.
+     */
     static Halt process() {
         Logger log = LoggerFactory.getLogger(Halt.class);
         return (exitCode, reason, cause) -> {

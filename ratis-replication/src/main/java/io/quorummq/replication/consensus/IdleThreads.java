@@ -7,13 +7,16 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/** Threads that go when they are not needed, never refusing a task: what fails must be told even after closing. */
+/**
+ * Creates executors whose threads exit when idle. The executors are never shut down and never reject a task, because
+ * failures must be reported even after closing.
+ */
 final class IdleThreads {
     private static final long IDLE_SECONDS_MAX = 10;
 
     private IdleThreads() {}
 
-    /** One, so that callbacks keep their order. */
+    /** Returns a single-threaded executor, so that callbacks run in order. */
     static Executor one(String name) {
         return upTo(1, name);
     }

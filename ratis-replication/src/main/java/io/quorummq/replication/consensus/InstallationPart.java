@@ -16,7 +16,10 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.jspecify.annotations.Nullable;
 
-/** What a node that takes part in its group does for installations: it sends its files to others, and says when it needs theirs. */
+/**
+ * Connects an open Raft group to snapshot transfers. It exports this node's files to other nodes, and starts a transfer
+ * when this node needs theirs.
+ */
 final class InstallationPart implements SnapshotSource, Installer.Behind {
     private final ReplicatedState state;
     private final RaftServer.Division division;
@@ -27,7 +30,11 @@ final class InstallationPart implements SnapshotSource, Installer.Behind {
     private final Runnable reopen;
     private volatile @Nullable NodeAddress askedBy;
 
-    /** @param reopen closes this part and opens the next one */
+    /**
+     * Creates the handler.
+     *
+     * @param reopen closes the Raft group on this node and opens it again
+     */
     InstallationPart(
             ReplicatedState state,
             RaftServer.Division division,
@@ -73,7 +80,10 @@ final class InstallationPart implements SnapshotSource, Installer.Behind {
         state.replica().ifPresent(replica -> replica.damage().report(damage));
     }
 
-    /** Fails when Ratis shall ask again; null: no files are needed. */
+    /**
+     * Handles the leader's notice that this node needs a snapshot transfer. The future fails when Ratis should repeat
+     * the notice; a null result means that no transfer is needed.
+     */
     CompletableFuture<@Nullable TermIndex> needed(String leaderAddress, long firstInLog) {
         if (!leaderAddress.isEmpty()) {
             askedBy = NodeAddress.of(leaderAddress);
@@ -83,12 +93,12 @@ final class InstallationPart implements SnapshotSource, Installer.Behind {
         return askAgain;
     }
 
-    /** Ratis has to be told to ask anew. */
+    /** Notifies the installer of a leader change, after which Ratis has to be told to repeat its notice. */
     void leaderChanged() {
         installer.ifPresent(Installer::leaderChanged);
     }
 
-    /** To be called now and then. */
+    /** Lets the installer advance a pending transfer. Must be called periodically. */
     void catchUp() {
         installer.ifPresent(one -> one.catchUp(this, division.getRaftLog().getNextIndex() - 1));
     }
@@ -106,7 +116,10 @@ final class InstallationPart implements SnapshotSource, Installer.Behind {
         return machine.getLastAppliedTermIndex().getIndex();
     }
 
-    /** The entry before the first in the log; without a log, the last of the files. */
+    /**
+     * Returns the index just before the first entry in the log, or the last index applied to the files if the log is
+     * empty.
+     */
     long indexBeforeLog() {
         var first = division.getRaftLog().getStartIndex();
         return first < 0 ? appliedIndex() : first - 1;

@@ -9,7 +9,7 @@ import io.quorummq.replication.state.ReplicatedState;
 import io.quorummq.replication.time.ClusterClock;
 import java.util.Optional;
 
-/** What a shard has on this node whether it is open or closed. */
+/** The resources of a shard on this node that exist regardless of whether its Raft group is open or closed. */
 record LastingParts(
         LocalNode node,
         ShardId shard,
@@ -22,7 +22,10 @@ record LastingParts(
         SnapshotService snapshots,
         LeaderWatch leaderWatch,
         Optional<Installer> installer) {
-    /** Below this the log is kept for nobody, and nobody is sent files: this node needs the rest itself. */
+    /**
+     * The minimum free disk space for serving snapshot transfers. Below it, this node neither retains log entries for
+     * others nor sends them files, because it needs the remaining space itself.
+     */
     private static final long SNAPSHOT_FREE_BYTES_MIN = 512L << 20;
 
     private static final int SNAPSHOT_THREADS_MAX = 2;

@@ -23,11 +23,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Notices at once that the leader's process has ended, where Raft's followers wait out an election timeout.
+ * Detects immediately that the leader's process has died, so that followers do not have to wait for Raft's election
+ * timeout.
  *
- * <p>Each follower keeps a call to the leader open. When that breaks and the next one finds nobody, it asks the other members whether
- * they have lost the leader, too. If a majority has, the one with the longest log stands for election, and only that one. A leader that
- * is silent, or cut off from one follower, is left to Raft's timeouts. Nothing here bears on safety: whoever stands needs the votes.
+ * <p>Each follower keeps a call to the leader open. If that call breaks and the next one cannot connect, the follower
+ * asks the other members whether they have lost the leader too. If a majority has, only the member with the longest log
+ * starts an election. A leader that is unresponsive, or cut off from a single follower, is left to Raft's timeouts.
+ * This mechanism does not affect safety, because a candidate still needs a majority of the votes.
  */
 final class LeaderWatch implements PeerService {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderWatch.class);
@@ -46,21 +48,27 @@ final class LeaderWatch implements PeerService {
     private CompletableFuture<Void> lost = new CompletableFuture<>();
     private boolean asking;
 
-    /** What this node is to its group. */
+    /** This node's view of its Raft group as a follower. */
     interface Follower {
-        /** Whom it follows; nobody while it leads, stands for election, or has no vote. */
+        /**
+         * Returns the leader that this node follows, or empty if this node is the leader, a candidate, or not a voting
+         * member.
+         */
         Optional<Member> leader();
 
         List<Member> members();
 
-        /** Where its log ends. */
+        /** Returns the position of the last entry in this node's log. */
         LogPosition lastEntry();
 
-        /** Stands for election in the place of this leader, without waiting for its heartbeats any longer; does nothing if another one leads by now. */
+        /**
+         * Starts an election to replace the given leader, without waiting for its heartbeats to time out. Does nothing
+         * if another node has become the leader in the meantime.
+         */
         void standInsteadOf(Member lostLeader);
     }
 
-    /** Where a member's log ends that has lost the leader. */
+    /** A member that has lost the leader, with the position of its last log entry. */
     private record Bereaved(UUID id, LogPosition last) {
         static final Comparator<Bereaved> BY_LOG = Comparator.<Bereaved>comparingLong(
                         one -> one.last().term())
@@ -74,13 +82,13 @@ final class LeaderWatch implements PeerService {
         this.peers = peers;
     }
 
-    /** From now on for this opening of the node; null: for none. */
+    /** Sets the follower view of the currently open Raft group. Null stops the monitoring. */
     synchronized void watchFor(@Nullable Follower now) {
         follower = now;
         look();
     }
 
-    /** To be called now and then. Never blocks. */
+    /** Updates the monitored leader and opens a call to it if needed. Must be called periodically. Never blocks. */
     synchronized void look() {
         var now = follower == null ? null : follower.leader().orElse(null);
         if (!Objects.equals(now, leader)) {
@@ -112,7 +120,7 @@ final class LeaderWatch implements PeerService {
         synchronized (this) {
             bereaved = follower;
             if (ended != call || bereaved == null || failure instanceof PeerRefusal) {
-                return; // another leader, or one that does not know this service
+                return; // The leader has changed, or it does not support this service.
             }
             call = null;
             if (!(failure instanceof NotSentException)) {
@@ -147,7 +155,7 @@ final class LeaderWatch implements PeerService {
         });
     }
 
-    /** The other members that say in time that they have lost this leader. */
+    /** Returns the other members that confirm within the timeout that they have lost the given leader. */
     private CompletableFuture<List<Bereaved>> bereavedBeside(Member lostLeader, List<Member> members) {
         var question = lostLeader.id().toString().getBytes(StandardCharsets.UTF_8);
         var asked = members.stream()
@@ -167,7 +175,10 @@ final class LeaderWatch implements PeerService {
         return "leader-" + shard;
     }
 
-    /** Without a question: no answer, for as long as caller and process live. With a leader's uuid: once that is lost here, too. */
+    /**
+     * Handles a peer's call. An empty request is never answered, so it stays open for as long as the caller and this
+     * process are alive. A request with a leader's UUID is answered once this node has lost that leader too.
+     */
     @Override
     public synchronized CompletableFuture<byte[]> call(byte[] request) {
         if (request.length == STAY.length) {

@@ -17,16 +17,20 @@ import org.apache.ratis.statemachine.StateMachine;
 import org.apache.ratis.util.ExitUtils;
 
 /**
- * This node as its shards see it: who it is in all of them, and what they share.
+ * This node's identity, which is the same in all shards, and the resources that its shards share.
  *
- * @param data where all its data live
- * @param port what listens beside Raft
- * @param peers the way to the other nodes
+ * @param data the node's data directory
+ * @param port the peer port, which serves other services alongside Raft
+ * @param peers the client for calls to other nodes
  * @param nanoTicker a monotonic clock in nanoseconds
  */
 public record LocalNode(
         Member self, Path data, RaftSettings settings, PeerPort port, Peers peers, LongSupplier nanoTicker, Halt halt) {
-    /** @throws IOException another program has the port between nodes */
+    /**
+     * Checks that the peer port is available.
+     *
+     * @throws IOException if another process is using the port
+     */
     void requirePort() throws IOException {
         try (var probe = new ServerSocket()) {
             probe.setReuseAddress(true);
@@ -37,14 +41,14 @@ public record LocalNode(
     }
 
     /**
-     * The Raft server of this node, not yet started.
+     * Creates this node's Raft server without starting it.
      *
-     * @param directory where Ratis keeps its own files
-     * @param alone whether nobody else can be elected
+     * @param directory the directory in which Ratis keeps its own files
+     * @param alone whether this node is the only one that can be elected
      */
     RaftServer server(RaftGroup group, StateMachine machine, Path directory, boolean alone, FollowerLag lag)
             throws IOException {
-        // Ratis would end the process when a port is taken, and would do so on any uncaught exception of any thread
+        // By default, Ratis terminates the process if a port is in use, and on any uncaught exception in any thread.
         ExitUtils.disableSystemExit();
         ExitUtils.setTerminateOnUncaughtException(false);
         var properties = settings.properties(directory, self.host(), self.port(), alone);

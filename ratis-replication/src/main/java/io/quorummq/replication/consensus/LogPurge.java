@@ -10,8 +10,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets the log go up to the last checkpoint or one a little older, as far as nobody needs it: not a backup, not another replica that
- * catches up, nor this one while it is being installed. Ratis itself would purge too rarely and too little.
+ * Purges the Raft log up to the last checkpoint or a slightly older one. Entries are retained while they are needed by
+ * a backup, by another replica that is catching up, or by this replica during a snapshot transfer. Ratis on its own
+ * would purge too rarely and too little.
  */
 final class LogPurge {
     private static final Logger LOG = LoggerFactory.getLogger(LogPurge.class);
@@ -22,16 +23,19 @@ final class LogPurge {
     private final int keptCheckpoints;
     private final LogHolds holds;
     private final RedoneLog entries;
-    /** The newest ones, oldest first. */
+    /** The end indexes of the most recent checkpoints, oldest first. */
     private final ArrayDeque<Long> checkpoints = new ArrayDeque<>();
 
     private volatile boolean kept;
     private long purgedIndex = -1;
 
     /**
-     * @param log lets all entries up to an index go
-     * @param checkpointIndex where the last checkpoint ends, -1 without one
-     * @param keptCheckpoints how many older checkpoints the log still reaches back to, while there is room on the disk
+     * Creates a purger.
+     *
+     * @param log purges all entries up to the given index
+     * @param checkpointIndex supplies the index at which the last checkpoint ends, or -1 if there is none
+     * @param keptCheckpoints the number of older checkpoints that the log still reaches back to, as long as there
+     *     is enough disk space
      */
     LogPurge(
             String shard,
@@ -48,12 +52,12 @@ final class LogPurge {
         this.entries = entries;
     }
 
-    /** While it is kept nothing goes. */
+    /** Suspends or resumes purging. Nothing is purged while {@code keep} is true. */
     void keep(boolean keep) {
         kept = keep;
     }
 
-    /** To be called now and then, and after each checkpoint. */
+    /** Purges the entries that are no longer needed. Must be called periodically and after each checkpoint. */
     synchronized void purge() {
         var checkpoint = wanted();
         try {

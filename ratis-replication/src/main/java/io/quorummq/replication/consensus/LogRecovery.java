@@ -11,7 +11,10 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Fits the state to the log that was there at the start, and watches until all of that log is applied again. */
+/**
+ * Reconciles the replicated state with the Raft log found at startup, and monitors the replay until all of that log has
+ * been applied again.
+ */
 final class LogRecovery {
     private static final Logger LOG = LoggerFactory.getLogger(LogRecovery.class);
 
@@ -22,7 +25,11 @@ final class LogRecovery {
     private boolean over;
     private long redoUntil;
 
-    /** @param lastLogIndex where the log ends now */
+    /**
+     * Creates a recovery.
+     *
+     * @param lastLogIndex supplies the current last index of the log
+     */
     LogRecovery(String shard, ReplicatedState state, LogTail.Extent log, LongSupplier lastLogIndex) {
         this.shard = shard;
         this.state = state;
@@ -31,9 +38,9 @@ final class LogRecovery {
     }
 
     /**
-     * Brings the state back to its last checkpoint.
+     * Restores the state to its last checkpoint.
      *
-     * @throws MissingEntriesException neither state nor log has what comes between them
+     * @throws MissingEntriesException if there is a gap between the state and the start of the log
      */
     LogPosition recover() throws IOException {
         LogPosition position;
@@ -41,7 +48,7 @@ final class LogRecovery {
             position = state.recover(log.last());
         } catch (DamageException e) {
             if (log.isEmpty()) {
-                // nobody knows how far this replica has voted for entries
+                // Without a log, it is unknown up to which entry this replica has acknowledged.
                 throw e;
             }
             throw new MissingEntriesException(shard, String.valueOf(e.getMessage()), log.first() - 1);
@@ -61,12 +68,15 @@ final class LogRecovery {
         return position;
     }
 
-    /** Whether the log does not go on from the files: it ends before them, or has another entry where they are. */
+    /**
+     * Returns whether the log does not continue from the files, because it ends before their position or has a
+     * different entry at that position.
+     */
     boolean logIsOver() {
         return over;
     }
 
-    /** Has to come before Ratis reads the log. */
+    /** Deletes the log if it does not continue from the files. Must be called before Ratis reads the log. */
     void dropCoveredLog(Path directory, TermIndex applied) throws IOException {
         if (over) {
             LOG.info(
@@ -78,10 +88,13 @@ final class LogRecovery {
         }
     }
 
-    /** Until all that was in the log at the start is applied again, another leader may have cut the log's end off. */
+    /**
+     * Checks whether another leader has truncated the log, which can happen until all entries that were in the log at
+     * startup have been applied again.
+     */
     void applied(long index, long term) {
         if (index <= redoUntil) {
-            // it may have grown again since: then another entry stands where the old one was
+            // The log may have grown again since the truncation, in which case a different entry is at this index.
             var end = log.contradicts(index, term) ? index - 1 : lastLogIndex.getAsLong();
             if (end < redoUntil) {
                 redoUntil = end;

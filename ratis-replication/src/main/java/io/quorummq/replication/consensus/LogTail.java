@@ -25,12 +25,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks through a Raft log before Ratis opens it. A power cut may leave the end of the last segment half written, which Ratis
- * takes for corruption since the file was filled with zeros ahead: such a tail was never acknowledged and is cut off. Anything
- * else that does not check out is corruption and refused.
+ * Validates a Raft log before Ratis opens it. A power failure may leave the end of the last segment half written, which
+ * Ratis treats as corruption because the file was preallocated with zeros. Such a torn tail was never acknowledged and
+ * is truncated. Any other inconsistency is corruption, and the log is rejected.
  *
- * <p>A tail is torn when no valid entry follows the first bad byte of the open segment. Where one follows, the bad bytes may
- * have been acknowledged, and cutting there would lose what follows.
+ * <p>A tail counts as torn if no valid entry follows the first bad byte of the open segment. If a valid entry does
+ * follow, the bad bytes may have been acknowledged, and truncating there would lose the later entries.
  */
 final class LogTail {
     private static final Logger LOG = LoggerFactory.getLogger(LogTail.class);
@@ -38,7 +38,10 @@ final class LogTail {
     private static final Pattern OPEN = Pattern.compile("log_inprogress_(\\d+)");
     private static final int CHECKSUM_BYTES = 4;
     private static final int LENGTH_BYTES_MAX = 5;
-    /** Every entry of a real log begins with its term, which is never 0: that makes an entry cheap to look for. */
+    /**
+     * The first byte of every entry. An entry of a real log begins with its term, which is never 0, so entries are
+     * cheap to search for.
+     */
     private static final byte TERM_TAG = LogEntryProto.TERM_FIELD_NUMBER << 3;
 
     private static final long INDEX_JUMP_MAX = 1_000_000;
@@ -46,8 +49,8 @@ final class LogTail {
     private LogTail() {}
 
     /**
-     * What the log holds: indexes of its first and last entry, where its tail was cut off, if it was, and the terms by the first
-     * index of each.
+     * The contents of the log: the indexes of its first and last entry, the offset at which a torn tail was truncated,
+     * if any, and the terms keyed by their first index.
      */
     record Extent(long first, long last, OptionalLong cutAt, NavigableMap<Long, Long> terms) {
         static final Extent EMPTY = new Extent(-1, -1, OptionalLong.empty(), Collections.emptyNavigableMap());
@@ -60,7 +63,10 @@ final class LogTail {
             return last < first || first < 0;
         }
 
-        /** Whether it has another entry at this index: from there on, at least, it is not what was committed. */
+        /**
+         * Returns whether the log has an entry of a different term at this index. If so, the log differs from the
+         * committed entries from that index onward at the latest.
+         */
         boolean contradicts(long index, long term) {
             var known = terms.floorEntry(index);
             return !isEmpty() && index >= first && index <= last && known != null && known.getValue() != term;
@@ -68,10 +74,11 @@ final class LogTail {
     }
 
     /**
-     * Checks every entry and repairs a torn tail; nothing is changed otherwise. All that is found is made durable: a process that was
-     * killed may have left entries that it had not fsynced, and Ratis will confirm what it reads without another fsync.
+     * Checks every entry and truncates a torn tail; nothing else is modified. All segments are fsynced, because a
+     * killed process may have left entries that it had not fsynced, and Ratis acknowledges the entries it reads without
+     * another fsync.
      *
-     * @throws CorruptLogException naming file and offset
+     * @throws CorruptLogException if the log is corrupt; the message names the file and the offset
      */
     static Extent repair(Path logDirectory) throws IOException {
         var extent = Extent.EMPTY;
@@ -108,9 +115,10 @@ final class LogTail {
     }
 
     /**
-     * Removes a log that does not go on from the state it belongs to, as after an installation: it ends before it, and Ratis would
-     * keep the open segment and then refuse every entry for the gap behind it; or it has another entry in that place. The oldest
-     * goes first, so that what a crash leaves of it still connects.
+     * Deletes a log that does not continue from its state, as after a snapshot transfer. Either the log ends before the
+     * state, in which case Ratis would keep the open segment and reject every new entry because of the gap, or it has a
+     * different entry at the state's position. The oldest segment is deleted first, so that the segments left after a
+     * crash are still contiguous.
      */
     static void removeCovered(Path logDirectory) throws IOException {
         for (var segment : segments(logDirectory)) {
@@ -143,7 +151,7 @@ final class LogTail {
 
     private record Segment(Path file, long start, OptionalLong end) {}
 
-    /** A walk through one segment up to its end or its first bad byte. */
+    /** Scans one segment up to its end or its first bad byte. */
     private static final class Scan {
         private final Segment segment;
         private final byte[] bytes;
@@ -184,7 +192,7 @@ final class LogTail {
             }
         }
 
-        /** The offset at which the torn tail was cut off. */
+        /** Truncates a torn tail and returns the offset of the truncation. Throws if the damage is not a torn tail. */
         long cutOrRefuse() throws IOException {
             if (segment.end().isPresent() || validEntryFollows()) {
                 throw new CorruptLogException(segment.file(), position, String.valueOf(damage));
@@ -225,7 +233,10 @@ final class LogTail {
             return true;
         }
 
-        /** Bytes of the whole entry at this offset; -1 when there is no valid one with an index within these bounds. */
+        /**
+         * Returns the total length of the entry at this offset, or -1 if there is no valid entry with an index in the
+         * given range.
+         */
         private int validEntryAt(int offset, long indexMin, long indexMax) {
             var body = 0;
             var lengthBytes = 0;

@@ -3,7 +3,10 @@ package io.quorummq.replication.consensus;
 
 import java.util.TreeMap;
 
-/** How many bytes of entries were applied up to an index, so that a lag can be told in bytes; by samples, so to within a few entries. */
+/**
+ * Tracks the number of entry bytes applied up to each log index, so that replication lag can be reported in bytes. The
+ * values are sampled, so they are accurate to within a few entries.
+ */
 final class LoggedBytes {
     static final int ENTRIES_PER_SAMPLE = 16;
     static final int SAMPLES_MAX = 8_192;
@@ -13,7 +16,7 @@ final class LoggedBytes {
 
     synchronized void applied(long index, int entryBytes) {
         if (!bytesUpTo.isEmpty() && index < bytesUpTo.lastKey()) {
-            // the log is being redone after a restart
+            // The log is being replayed after a restart.
             bytesUpTo.clear();
         }
         bytes += entryBytes;
@@ -25,7 +28,10 @@ final class LoggedBytes {
         }
     }
 
-    /** Applied bytes of the entries behind an index; at least so many, where the samples do not reach back so far. */
+    /**
+     * Returns the applied bytes of the entries after an index. The result is a lower bound if the samples do not reach
+     * back that far.
+     */
     synchronized long behind(long index) {
         var sample = bytesUpTo.floorEntry(index);
         if (sample != null) {

@@ -10,7 +10,7 @@ import java.util.UUID;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 
-/** Members as Raft's own configuration carries them. */
+/** Converts between cluster members and the peers of a Ratis configuration. */
 final class Members {
     private Members() {}
 
@@ -23,8 +23,8 @@ final class Members {
     }
 
     /**
-     * The label travels as the address for administrators, which Ratis' servers keep, replicate and never use: so labels are
-     * part of the configuration in the log and cannot differ from it.
+     * Converts a member to a Ratis peer. The label is stored in the admin address field, which Ratis servers keep and
+     * replicate but never use. Labels are thus part of the configuration in the log and cannot diverge from it.
      */
     static RaftPeer peer(Member member) {
         return RaftPeer.newBuilder()
@@ -43,7 +43,7 @@ final class Members {
         return members.stream().map(Members::peer).toList();
     }
 
-    /** In the order of their labels. */
+    /** Converts Ratis peers to members, sorted by label. */
     static List<Member> members(Collection<RaftPeer> peers) {
         return peers.stream()
                 .map(Members::member)

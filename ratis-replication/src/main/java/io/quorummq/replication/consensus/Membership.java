@@ -19,7 +19,9 @@ import org.apache.ratis.server.RaftServer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Who belongs to the group, as the log says on this node; the leader changes it, by one member at a time. */
+/**
+ * The members of the Raft group according to this node's log. The leader changes the membership one member at a time.
+ */
 public final class Membership {
     private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
 
@@ -45,22 +47,28 @@ public final class Membership {
         this.calls = calls;
     }
 
-    /** Those whose votes count, in the order of their labels; while a change is under way, those after it. */
+    /**
+     * Returns the voting members, sorted by label. While a change is in progress, returns the members of the new
+     * configuration.
+     */
     public List<Member> members() {
         return Members.members(division.getRaftConf().getCurrentPeers());
     }
 
-    /** The member with a label, if there is one. */
+    /** Returns the member with the given label, if there is one. */
     public Optional<Member> labelled(String label) {
         return members().stream().filter(member -> member.label().equals(label)).findFirst();
     }
 
-    /** Whether a change is not finished: both the members before and those after it have to agree to everything. */
+    /**
+     * Returns whether a membership change is in progress, during which every decision needs a majority of both the old
+     * and the new members.
+     */
     public boolean changing() {
         return !division.getRaftConf().getPreviousPeers().isEmpty();
     }
 
-    /** Whether this node is a member, before or after a change that is under way. */
+    /** Returns whether this node is a member. During a change, both the old and the new configuration count. */
     public boolean includesSelf() {
         return division.getRaftConf().getPeer(Members.peerId(self)) != null;
     }
@@ -71,12 +79,14 @@ public final class Membership {
     }
 
     /**
-     * Makes {@code next} the members, if {@code now} still are; to be called on the leader. One member may come and one go:
-     * a replacement is both, a new uuid under the old label, and the one that goes need not answer. A member that comes has to
-     * run already, as a joining node, and is let in when it has caught up.
+     * Changes the members to {@code next}, provided that they are still {@code now}. Must be called on the leader. At
+     * most one member may be added and one removed. A replacement does both, with a new UUID under the old label, and
+     * the removed member does not have to be reachable. A new member must already be running as a joining node, and is
+     * added once it has caught up.
      *
-     * <p>Completes when a majority of both has the change on disk. Otherwise completes exceptionally with an
-     * {@link IOException} that says why; when leadership was lost meanwhile it may still come true.
+     * <p>The future completes when majorities of both the old and the new members have the change on disk. Otherwise it
+     * fails with an {@link IOException} that gives the reason. If leadership was lost in the meantime, the change may
+     * still take effect.
      */
     public CompletableFuture<Void> change(List<Member> now, List<Member> next) {
         var refusal = refusal(now, next);

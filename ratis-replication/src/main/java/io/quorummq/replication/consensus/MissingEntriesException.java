@@ -4,7 +4,10 @@ package io.quorummq.replication.consensus;
 import java.io.IOException;
 import java.util.Optional;
 
-/** Between the last checkpoint and the first entry of the log there are entries that are gone: only an installation helps. */
+/**
+ * Thrown when entries are missing between the last checkpoint and the first entry of the Raft log. Only a snapshot
+ * transfer can fill the gap.
+ */
 public final class MissingEntriesException extends IOException {
     private static final long serialVersionUID = 1;
 
@@ -17,7 +20,7 @@ public final class MissingEntriesException extends IOException {
         this.indexWanted = indexWanted;
     }
 
-    /** The one among the causes of a failure, if there is one. */
+    /** Returns the exception of this type in the cause chain of a failure, if there is one. */
     static Optional<MissingEntriesException> in(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof MissingEntriesException missing) {
@@ -27,7 +30,7 @@ public final class MissingEntriesException extends IOException {
         return Optional.empty();
     }
 
-    /** The least entry that an installation must reach, so that the log connects. */
+    /** Returns the lowest index that a snapshot transfer must reach to connect to the log. */
     public long indexWanted() {
         return indexWanted;
     }

@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Connects anew to a member whose name has got another address. Ratis' connections have no keep-alive: one to a machine that has
- * vanished would be used until TCP gives up, a quarter of an hour later.
+ * Reconnects to a member whose host name resolves to a new IP address. Ratis connections have no keep-alive, so a
+ * connection to a machine that has disappeared would stay in use until TCP times out, about fifteen minutes later.
  */
 final class MovedMembers {
     private static final Logger LOG = LoggerFactory.getLogger(MovedMembers.class);
@@ -25,7 +25,7 @@ final class MovedMembers {
     private final Consumer<Member> reconnect;
     private final Map<Member, List<InetAddress>> known = new HashMap<>();
 
-    /** Finds the addresses of a host. */
+    /** Resolves a host name to its IP addresses. */
     interface Resolver {
         InetAddress[] resolve(String host) throws UnknownHostException;
     }
@@ -42,7 +42,10 @@ final class MovedMembers {
                 member -> connections.resetProxy(RaftPeerId.valueOf(member.id().toString())));
     }
 
-    /** To be called now and then, by one thread that may wait for DNS and for connections to close. */
+    /**
+     * Resolves the members' host names and reconnects where they have changed. Must be called periodically, by a single
+     * thread that may block on DNS and on closing connections.
+     */
     void look(List<Member> members) {
         known.keySet().retainAll(members);
         for (var member : members) {

@@ -35,8 +35,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This node as a member of one Raft group. It can be closed and opened again inside the process; each opening begins with the log on
- * disk and a fresh {@link LeaderRole}.
+ * Represents this node as a member of one Raft group. The member can be closed and reopened within the process. Each
+ * time it is opened, it starts from the log on disk with a new {@link LeaderRole}.
  */
 public final class RaftMember implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RaftMember.class);
@@ -49,13 +49,19 @@ public final class RaftMember implements AutoCloseable {
     private final Optional<Installer> installer;
     private volatile Standing standing = new Closed();
 
-    /** Whether this node may begin with an empty vote: only while a group is being formed, or under a new uuid. */
+    /**
+     * How a member is opened. A node may start without a persisted vote only while the group is being formed, or under
+     * a new UUID.
+     */
     public enum Formation {
-        /** The group is being formed, by all its first members. */
+        /** The group is being formed by all of its initial members. */
         FIRST_START,
-        /** The group is there and will admit this node, under a uuid never used before: until then it neither votes nor stands. */
+        /**
+         * The group exists and will admit this node under a UUID that has never been used. Until then, the node neither
+         * votes nor starts elections.
+         */
         JOINING,
-        /** Whatever it was, it goes on. */
+        /** The node resumes from its persisted state. */
         RESTART;
 
         /** Returns how a member in this state must be opened. */
@@ -66,27 +72,33 @@ public final class RaftMember implements AutoCloseable {
             return state == MemberIdentity.State.NEW ? FIRST_START : JOINING;
         }
 
-        /** Once begun, a first start goes on; one that waits to be admitted goes on waiting. */
+        /**
+         * Returns the mode for reopening. A first start becomes a restart, and a node that is waiting to be admitted
+         * keeps waiting.
+         */
         Formation again() {
             return this == FIRST_START ? RESTART : this;
         }
     }
 
-    /** What this node is to its group. */
+    /** Whether and how this node participates in its Raft group. */
     public enum Part {
-        /** It takes no part: not opened, or closed. */
+        /** The node does not participate, because it has not been opened or has been closed. */
         CLOSED,
-        /** It runs and waits to be admitted, neither voting nor serving. */
+        /** The node is running and waiting to be admitted. It neither votes nor serves clients. */
         JOINING,
         MEMBER,
-        /** The group goes on without it, for ever: it has closed itself. */
+        /** The node was permanently removed from the group and has closed itself. */
         REMOVED
     }
 
     /**
-     * @param members all members of a group that is being formed; they matter at the first start only, and nobody is there for a node
-     *     that is to be admitted
-     * @param state recovered at each opening and closed at each closing
+     * Creates a member, which is initially closed.
+     *
+     * @param members all members of a group that is being formed; used only at the first start, and empty for a
+     *     node that is to be admitted
+     * @param state the replicated state, which is recovered whenever the member is opened and closed whenever the
+     *     member is closed
      */
     public RaftMember(
             LocalNode node,
@@ -108,11 +120,13 @@ public final class RaftMember implements AutoCloseable {
     }
 
     /**
-     * Checks the log, repairs a torn tail, and takes part in the group. Where the files do not reach up to the log, the node stays
-     * closed until it has got another node's, and opens by itself: see {@link #isInstalling}.
+     * Checks the log, truncates a torn tail, and starts participating in the group. If there is a gap between the files
+     * and the log, the member stays closed until it has received a snapshot from another node, and then opens by
+     * itself; see {@link #isInstalling}.
      *
-     * @throws CorruptLogException the log is damaged: nothing was changed
-     * @throws IOException a restart without a vote file, a foreign directory, a port in use, or a disk that fails
+     * @throws CorruptLogException if the log is damaged, in which case nothing was modified
+     * @throws IOException if the vote file is missing on a restart, the directory belongs to another cluster, the
+     *     port is in use, or the disk fails
      */
     public synchronized void open(Formation formation) throws IOException {
         standing.requireClosed(shard);
@@ -148,14 +162,18 @@ public final class RaftMember implements AutoCloseable {
         installer.ifPresent(Installer::start);
     }
 
-    /** Whether this node is taking files from another one, be it open meanwhile or closed. */
+    /**
+     * Returns whether this node is receiving a snapshot from another node. The member may be open or closed in the
+     * meantime.
+     */
     public boolean isInstalling() {
         return installer.isPresent() && installer.get().running();
     }
 
     /**
-     * Makes the files good: closes, copies from another node whatever differs, and opens again. Completes when it is open; fails
-     * when nobody sent anything within the limit, and then it is open on the files it had.
+     * Repairs the files: closes the member, copies whatever differs from another node, and reopens it. The future
+     * completes when the member is open. It fails if no node sent its files within the time limit, in which case the
+     * member is reopened with the files it had.
      */
     public CompletableFuture<Void> repair(Duration limit) throws IOException {
         installer
@@ -176,7 +194,10 @@ public final class RaftMember implements AutoCloseable {
         }
     }
 
-    /** Log and vote stay as they are: an installed state may reach further than the log, but never may a gap come before it. */
+    /**
+     * Runs a snapshot transfer while the member is closed. The log and the vote are left unchanged. The transferred
+     * state may extend beyond the log, but there must never be a gap between the state and the start of the log.
+     */
     private CompletableFuture<Void> installClosed(
             Formation again, List<NodeAddress> others, long indexMin, Duration limit) {
         standing = new Installing(again);
@@ -216,16 +237,18 @@ public final class RaftMember implements AutoCloseable {
     }
 
     /**
-     * Takes no part any more: fences, stops serving, lets go of port and files. Does nothing when closed.
+     * Stops participating in the group: fences the log, stops serving, and releases the port and the files. Does
+     * nothing if the member is already closed.
      *
-     * @throws CloseTimeoutException it did not end in time: the process has to be halted before anybody uses the files
+     * @throws CloseTimeoutException if closing timed out; the process must then be halted before anything else uses
+     *     the files
      */
     @Override
     public void close() throws IOException {
         synchronized (this) {
             standing = standing.closing();
         }
-        // without the lock: an installation may be waiting for it
+        // Do not hold the lock here, because a snapshot transfer may be waiting for it.
         installer.ifPresent(Installer::stop);
         closeNow();
     }
@@ -243,7 +266,10 @@ public final class RaftMember implements AutoCloseable {
         }
     }
 
-    /** Closes, and opens again where nobody else has closed it, when what is open asks for it. */
+    /**
+     * Closes the running member at its own request, and reopens it unless it was closed by someone else in the
+     * meantime.
+     */
     private final class Ending implements RunningMember.Ending {
         @Override
         public void reopen(RunningMember last) {
@@ -264,7 +290,7 @@ public final class RaftMember implements AutoCloseable {
 
         @Override
         public void leave(RunningMember last, boolean wasMember) {
-            // without the lock: an installation may be waiting for it
+            // Do not hold the lock here, because a snapshot transfer may be waiting for it.
             installer.ifPresent(Installer::stop);
             synchronized (RaftMember.this) {
                 if (standing.running().equals(Optional.of(last))) {
@@ -300,14 +326,14 @@ public final class RaftMember implements AutoCloseable {
     }
 
     /**
-     * Gives the leadership to another node where this one has it and another can take it; this node does not lead again before it has
-     * closed, which is to follow. Completes when that is done.
+     * Transfers leadership if this node is the leader and another node can take over. This node will not become the
+     * leader again before it is closed, which must follow. The future completes when the transfer is done.
      */
     public CompletableFuture<Void> retire() {
         return standing.running().map(RunningMember::retire).orElseGet(() -> CompletableFuture.completedFuture(null));
     }
 
-    /** The uuid by which this node votes. */
+    /** Returns the UUID under which this node votes. */
     public UUID id() {
         return node.self().id();
     }
@@ -316,7 +342,10 @@ public final class RaftMember implements AutoCloseable {
         return standing.running().isPresent();
     }
 
-    /** Whether this node leads, and how it steps down; a new one after each opening. */
+    /**
+     * Returns the leader role, which tells whether this node is the leader and lets it step down. A new instance is
+     * created each time the member is opened.
+     */
     public LeaderRole leaderRole() {
         return opened().leaderRole();
     }
@@ -325,47 +354,50 @@ public final class RaftMember implements AutoCloseable {
         return opened().status();
     }
 
-    /** Who belongs to the group; a new one after each opening. */
+    /** Returns the membership of the group. A new instance is created each time the member is opened. */
     public Membership membership() {
         return opened().membership();
     }
 
-    /** Whether this node belongs to the group; asks nobody. */
+    /** Returns how this node participates in the group, without contacting any other node. */
     public Part part() {
         return standing.part();
     }
 
-    /** Begins a checkpoint soon, whatever the settings say; the log before it goes when it is finished. */
+    /**
+     * Starts a checkpoint soon, regardless of the settings. The log before the checkpoint is purged once it has
+     * finished.
+     */
     public void checkpointSoon() {
         opened().checkpoints().request();
     }
 
     /**
-     * Has every replica hash its state at one entry of the log, behind everything that was acknowledged before this call; to be
-     * called on the leader. The hashes are asked for where the states are.
+     * Makes every replica hash its state at the same log entry, which follows everything acknowledged before this call.
+     * Must be called on the leader. The hashes have to be requested from the individual replicas.
      */
     public CompletableFuture<LogPosition> verify() {
         return opened().client().send(VerificationEntry.encode()).thenApply(FileStateMachine::position);
     }
 
-    /** The committed entries of the log, of the group as it is open now. */
+    /** Returns the committed log entries of the currently open group. */
     public CommittedLog committedLog() {
         return opened().entries();
     }
 
-    /** What is measured here, also while this node is closed. */
+    /** Returns the current replication metrics. They are also available while the member is closed. */
     public ReplicationFigures figures() {
         return standing.running()
                 .map(RunningMember::figures)
                 .orElseGet(() -> lasting.figures().closed());
     }
 
-    /** How far the others are behind this leader; empty elsewhere. */
+    /** Returns how far each follower is behind this leader, or an empty list if this node is not the leader. */
     public List<Lag> lags() {
         return standing.running().map(RunningMember::lags).orElse(List.of());
     }
 
-    /** Past the leader's writer, as a submission of an earlier term that comes late. */
+    /** Submits an entry directly, bypassing the leader's writer, to simulate a late submission from an earlier term. */
     CompletableFuture<Outcome> submit(ByteBuffer entry) {
         return opened().client().submit(entry);
     }

@@ -18,19 +18,23 @@ import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
 /**
- * How a Raft group is run. What an operator may choose is here; what safety rests on is fixed, and checked again by
- * {@link #assertSafe} in the very properties Ratis gets.
+ * The settings of a Raft group. This record holds the values that an operator may choose. The values that safety
+ * depends on are fixed, and {@link #assertSafe} checks them again in the properties that are actually passed to Ratis.
  *
- * @param electionTimeoutMin a follower stands for election after hearing nothing for between this and the maximum
- * @param requestTimeout how long an answer between nodes may take
- * @param stepDownWait after losing its majority a leader does not stand again for this long
- * @param segmentBytes size of one file of the log: what a purge gives back at a time. Ratis keeps the newest two in the heap, where each
- *     collection copies them
- * @param preallocatedBytes how far a segment grows ahead, so that a write is an overwrite and its fsync cheap
- * @param keptCheckpoints how many checkpoints before the newest the log still reaches back to, for a follower that comes back soon
- * @param checkpointLogBytes log written since the last checkpoint that calls for another
- * @param checkpointInterval time after which any new entry calls for a checkpoint
- * @param followerLag how long entries may gather for one follower while the others make the majority; zero: for none
+ * @param electionTimeoutMin a follower starts an election after hearing nothing from the leader for a time between
+ *     this and the maximum
+ * @param requestTimeout how long a response between nodes may take
+ * @param stepDownWait how long a leader that has lost its majority waits before it starts another election
+ * @param segmentBytes the size of one log file, which is the unit in which a purge frees space. Ratis keeps the
+ *     newest two segments on the heap, where every garbage collection copies them
+ * @param preallocatedBytes how far a segment is extended in advance, so that a write overwrites existing blocks and
+ *     its fsync is cheap
+ * @param keptCheckpoints the number of checkpoints before the newest one that the log still reaches back to, for a
+ *     follower that returns soon
+ * @param checkpointLogBytes the amount of log written since the last checkpoint that triggers a new one
+ * @param checkpointInterval the time after which any new entry triggers a checkpoint
+ * @param followerLag how long entries may be batched for one follower while the others form the majority; zero
+ *     disables this
  */
 public record RaftSettings(
         Duration electionTimeoutMin,
@@ -45,7 +49,7 @@ public record RaftSettings(
         WritingLimits writing,
         Duration followerLag) {
 
-    /** The largest entry Ratis takes, its own envelope included. */
+    /** The largest entry that Ratis accepts, including its own envelope. */
     static final int LOG_ENTRY_BYTES_MAX = 4 << 20;
 
     private static final Duration NEW_MEMBER_SILENCE_MIN = Duration.ofSeconds(30);
@@ -80,7 +84,7 @@ public record RaftSettings(
         }
     }
 
-    /** With the usual lag of the late follower. */
+    /** Creates settings with the default follower lag. */
     public RaftSettings(
             Duration electionTimeoutMin,
             Duration electionTimeoutMax,
@@ -106,7 +110,7 @@ public record RaftSettings(
                 FOLLOWER_LAG);
     }
 
-    /** For a healthy machine and a local network. */
+    /** Returns the defaults, which suit a healthy machine on a local network. */
     public static RaftSettings defaults() {
         return new RaftSettings(
                 Duration.ofMillis(500),
@@ -121,7 +125,10 @@ public record RaftSettings(
                 WritingLimits.DEFAULT);
     }
 
-    /** With other election timeouts; the wait after a lost majority follows. */
+    /**
+     * Returns a copy with the given election timeouts. The wait after losing the majority is raised to match if
+     * necessary.
+     */
     public RaftSettings withElectionTimeouts(Duration min, Duration max) {
         var wait = stepDownWait.compareTo(max.multipliedBy(2)) < 0 ? max.multipliedBy(2) : stepDownWait;
         return new RaftSettings(
@@ -138,7 +145,7 @@ public record RaftSettings(
                 followerLag);
     }
 
-    /** With other sizes of the log. */
+    /** Returns a copy with the given log sizes. */
     public RaftSettings withLog(long segment, long preallocated, int kept, long checkpointBytes) {
         return new RaftSettings(
                 electionTimeoutMin,
@@ -154,7 +161,7 @@ public record RaftSettings(
                 followerLag);
     }
 
-    /** With another time between checkpoints. */
+    /** Returns a copy with the given checkpoint interval. */
     public RaftSettings withCheckpointInterval(Duration interval) {
         return new RaftSettings(
                 electionTimeoutMin,
@@ -170,7 +177,7 @@ public record RaftSettings(
                 followerLag);
     }
 
-    /** With other limits of the writer. */
+    /** Returns a copy with the given limits for the log writer. */
     public RaftSettings withWriting(WritingLimits limits) {
         return new RaftSettings(
                 electionTimeoutMin,
@@ -186,7 +193,7 @@ public record RaftSettings(
                 followerLag);
     }
 
-    /** With another lag of the late follower. */
+    /** Returns a copy with the given follower lag. */
     public RaftSettings withFollowerLag(Duration lag) {
         return new RaftSettings(
                 electionTimeoutMin,
@@ -202,7 +209,12 @@ public record RaftSettings(
                 lag);
     }
 
-    /** @param alone whether there is nobody to wait for before the first election */
+    /**
+     * Returns the Ratis properties for these settings.
+     *
+     * @param alone whether this is the only member, so that there is no other node to wait for before the first
+     *     election
+     */
     RaftProperties properties(Path directory, String host, int port, boolean alone) {
         var p = new RaftProperties();
         RaftConfigKeys.Rpc.setType(p, new PacedGrpc());
@@ -236,10 +248,11 @@ public record RaftSettings(
         Log.Appender.setBufferByteLimit(p, SizeInBytes.valueOf(LOG_ENTRY_BYTES_MAX));
         Log.Appender.setInstallSnapshotEnabled(p, false);
         Log.Appender.setWaitTimeMin(p, TimeDuration.ONE_MILLISECOND);
-        // usually up to five seconds later, in which the next failure would find no majority
+        // By default, a retry comes up to five seconds later, and another failure during that time would leave no
+        // majority.
         Log.Appender.setRetryPolicy(p, "1ms,3, 50ms,4, 200ms,1000");
-        // LogPurge purges, since it may have to keep the log for others; Ratis itself never goes beyond what all
-        // members have
+        // Purging is done by our own code, because the log may have to be retained for other nodes. Ratis itself never
+        // purges beyond what all members have.
         Log.setPurgeUptoSnapshotIndex(p, false);
         Log.setPurgeGap(p, 1);
 
@@ -250,13 +263,16 @@ public record RaftSettings(
         return p;
     }
 
-    /** A node that is being admitted and does not answer for this long is given up; after an installation it closes and opens again. */
+    /**
+     * Returns how long a node that is being admitted may be unresponsive before the admission is abandoned. The node
+     * closes and reopens after a snapshot transfer, and does not respond during that time.
+     */
     private Duration newMemberSilenceMax() {
         var elections = electionTimeoutMax.multipliedBy(3);
         return elections.compareTo(NEW_MEMBER_SILENCE_MIN) > 0 ? elections : NEW_MEMBER_SILENCE_MIN;
     }
 
-    /** Refuses properties with which an acknowledged entry could be lost, naming each. */
+    /** Rejects properties with which an acknowledged entry could be lost. The exception names each unsafe property. */
     static void assertSafe(RaftProperties p) {
         var unsafe = new ArrayList<String>();
         require(!Log.asyncFlushEnabled(p), Log.ASYNC_FLUSH_ENABLED_KEY + " must be false", unsafe);

@@ -4,7 +4,10 @@ package io.quorummq.replication.consensus;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** What a node knows about itself; leader is null when it knows none, indexes are -1 when there is nothing. */
+/**
+ * A node's own view of its Raft state. The leader is null if none is known, and an index is -1 if there is no such
+ * entry.
+ */
 public record RaftStatus(
         String shard,
         boolean leads,

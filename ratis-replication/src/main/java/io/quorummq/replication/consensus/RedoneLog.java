@@ -15,10 +15,10 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reads committed entries out of Ratis' log, and keeps them from being purged while somebody needs them. */
+/** Reads committed entries from the Ratis log, and prevents them from being purged while they are needed. */
 final class RedoneLog implements CommittedLog {
     private static final Logger LOG = LoggerFactory.getLogger(RedoneLog.class);
-    /** With less room than this the log is kept for nobody. */
+    /** With less free disk space than this, holds on the log are ignored. */
     private static final long FREE_BYTES_MIN = 512L << 20;
 
     private final Supplier<RaftLog> log;
@@ -30,7 +30,7 @@ final class RedoneLog implements CommittedLog {
         this.directory = directory;
     }
 
-    /** Whether nobody needs the log, or the disk cannot afford it any more. */
+    /** Returns whether the log may be purged, because there is no hold on it or the disk is too full to retain it. */
     boolean mayGo() throws IOException {
         if (holds.get() == 0) {
             return true;

@@ -5,15 +5,18 @@ import io.quorummq.replication.leadership.Lag;
 import java.util.List;
 
 /**
- * What a shard's replication on this node measures. Counters only grow, from the start of the process, and go on through closing and
- * opening; times are in nanoseconds, -1 where there is none.
+ * A snapshot of the replication metrics of one shard on this node. Counters increase monotonically from the start of
+ * the process and are not reset when the member is closed and reopened. Times are in nanoseconds, or -1 if there is no
+ * value.
  *
- * @param role leader, follower, candidate or listener; closed while this node takes no part
- * @param entryBytesMax the largest entry applied
- * @param commitNanos from giving entries to Raft until they are committed and applied here, summed; on the leader
- * @param fsyncNanosMean of the last fsyncs of the log; with the count and the 99th percentile and the largest of them
- * @param lags of the others, as the leader knows them; empty elsewhere
- * @param checkpointAgeNanos since the last checkpoint was durable, in this opening
+ * @param role leader, follower, candidate or listener; closed while this node does not participate
+ * @param entryBytesMax the size of the largest applied entry
+ * @param commitNanos the total time from submitting entries to Raft until they were committed and applied on this
+ *     node; measured on the leader
+ * @param fsyncNanosMean the mean duration of the recent log fsyncs; the neighboring components give their count,
+ *     99th percentile and maximum
+ * @param lags the lag of the followers as the leader knows it; empty on other nodes
+ * @param checkpointAgeNanos the time since the last checkpoint became durable, for the currently open member
  */
 public record ReplicationFigures(
         String shard,

@@ -37,7 +37,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** This node's part in a group from one opening to the next closing: all that begins anew each time. */
+/**
+ * Holds everything that is created anew each time this node opens its Raft group, and that lives until the group is
+ * closed.
+ */
 final class RunningMember {
     private static final Logger LOG = LoggerFactory.getLogger(RunningMember.class);
     private static final Duration TICK = Duration.ofMillis(200);
@@ -67,12 +70,12 @@ final class RunningMember {
     private final GroupEnd end = new GroupEnd();
     private GroupEnd.Verdict verdict = GroupEnd.Verdict.GOING_ON;
 
-    /** Who closes this part where it cannot do so itself. */
+    /** Closes the running member on its behalf in the cases where it cannot close itself. */
     interface Ending {
-        /** The files of another node are in place: to be closed and opened again. */
+        /** Closes and reopens the member after a snapshot from another node has been put in place. */
         void reopen(RunningMember last);
 
-        /** Ratis has closed the group since this node does not belong to it. */
+        /** Closes the member after Ratis has closed the group because this node does not belong to it. */
         void leave(RunningMember last, boolean wasMember);
     }
 
@@ -155,8 +158,8 @@ final class RunningMember {
         lasting.snapshots().offer(installation);
         lasting.leaderWatch().watchFor(new FollowingNode(PacedGrpc.guarded(server), division, membership));
         Unattended.every(ticks, TICK, this::tick);
-        // Ratis describes the last request when a leader's connection breaks; the first description takes a tenth of a
-        // second
+        // Warm up protobuf's text formatting. Ratis formats the last request when the connection to a leader breaks,
+        // and the first such call takes a tenth of a second.
         if (membership.members().size() > 1) {
             lookups.execute(
                     () -> LOG.trace("{}", RaftPeerProto.getDefaultInstance().toString()));
@@ -182,7 +185,7 @@ final class RunningMember {
             lasting.state().close();
             throw e;
         }
-        // where Ratis did not come so far as to start the state machine it does not close it either
+        // Ratis does not close the state machine if it never got as far as starting it.
         lasting.state().close();
     }
 
@@ -238,7 +241,7 @@ final class RunningMember {
                 .start();
     }
 
-    /** Lets another node lead, and stands for no election any more. */
+    /** Transfers leadership to another node, and stops this node from starting elections. */
     CompletableFuture<Void> retire() {
         client.standNoMore();
         return leaderRole.retire();
@@ -264,7 +267,7 @@ final class RunningMember {
         return checkpoints;
     }
 
-    /** The committed entries of the log. */
+    /** Returns the committed entries of the log. */
     CommittedLog entries() {
         return entries;
     }
@@ -300,7 +303,7 @@ final class RunningMember {
                 machine.installationAsked());
     }
 
-    /** What follows from the news of the state machine; there is none before this part is started. */
+    /** Handles the events of the state machine. No event arrives before the member is started. */
     private final class Events implements GroupEvents {
         @Override
         public void ready(long term) {
@@ -333,7 +336,7 @@ final class RunningMember {
         @Override
         public void checkpointEnds(long index) {
             lasting.figures().checkpointEnds();
-            // Ratis looks for it only when it purges; a leader may ask for it before
+            // Ratis looks up the snapshot index only when it purges, but a leader may ask for it earlier.
             division.getRaftLog().updateSnapshotIndex(index);
             purge.purge();
         }

@@ -6,7 +6,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.nio.file.Path;
 import java.util.UUID;
 
-/** One Raft group of a cluster: a short name for directories, threads and metrics, and the id all its members share. */
+/**
+ * Identifies one Raft group of a cluster by a short name, used for directories, threads and metrics, and by the group
+ * ID that all its members share.
+ */
 public record ShardId(String name, UUID groupId) {
     public ShardId {
         if (!name.matches("[0-9a-z-]{1,32}")) {
@@ -15,22 +18,22 @@ public record ShardId(String name, UUID groupId) {
         }
     }
 
-    /** A shard of a cluster; its group's id follows from the cluster's. */
+    /** Returns the ID of a shard. The group ID is derived from the cluster ID and the name. */
     public static ShardId of(UUID cluster, String name) {
         return new ShardId(name, UUID.nameUUIDFromBytes((cluster + "/shard/" + name).getBytes(UTF_8)));
     }
 
-    /** Where this shard's copy of the replicated files lives below a node's data directory. */
+    /** Returns the location of this shard's replicated files under a node's data directory. */
     public Path filesDirectory(Path data) {
         return directory(data).resolve("files");
     }
 
-    /** Where everything of this shard lives below a node's data directory. */
+    /** Returns this shard's root directory under a node's data directory. */
     public Path directory(Path data) {
         return data.resolve("shard-" + name);
     }
 
-    /** Where this shard's Raft log lives below a node's data directory. */
+    /** Returns the location of this shard's Raft log under a node's data directory. */
     public Path raftDirectory(Path data) {
         return directory(data).resolve("raft");
     }

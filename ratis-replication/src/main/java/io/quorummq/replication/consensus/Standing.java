@@ -7,9 +7,9 @@ import io.quorummq.replication.ratis.CloseTimeoutException;
 import java.io.IOException;
 import java.util.Optional;
 
-/** Where this node stands in a group, between opening and closing its part in it. */
+/** The lifecycle state of this node's member of a Raft group, as it is opened and closed. */
 sealed interface Standing {
-    /** The part that is open. */
+    /** Returns the running member, if it is open. */
     default Optional<RunningMember> running() {
         return Optional.empty();
     }
@@ -19,9 +19,9 @@ sealed interface Standing {
     }
 
     /**
-     * To be asked before it is opened.
+     * Checks that the member can be opened.
      *
-     * @throws IOException this process cannot open it any more
+     * @throws IOException if this process can no longer open it
      */
     default void requireClosed(ShardId shard) throws IOException {
         if (running().isPresent()) {
@@ -29,18 +29,18 @@ sealed interface Standing {
         }
     }
 
-    /** Its user closes it: it opens no more by itself. */
+    /** Returns the state after the owner has asked to close the member, from which it no longer reopens by itself. */
     default Standing closing() {
         return this;
     }
 
-    /** Not opened yet, or closed by its user. */
+    /** The member has not been opened yet, or was closed by its owner. */
     record Closed() implements Standing {}
 
     /**
-     * It takes part.
+     * The member participates in the group.
      *
-     * @param again how to open it after a closing in between
+     * @param again how to reopen the member after it has been closed temporarily
      */
     record Open(RunningMember member, Formation again) implements Standing {
         @Override
@@ -54,7 +54,7 @@ sealed interface Standing {
         }
     }
 
-    /** Closed until another node's files are in place: then it opens by itself. */
+    /** The member is closed until a snapshot transfer has finished, and then reopens by itself. */
     record Installing(Formation again) implements Standing {
         @Override
         public Standing closing() {
@@ -62,7 +62,7 @@ sealed interface Standing {
         }
     }
 
-    /** Still open, for a moment. */
+    /** The member is still open but is about to be closed. */
     record Closing(RunningMember member) implements Standing {
         @Override
         public Optional<RunningMember> running() {
@@ -70,7 +70,7 @@ sealed interface Standing {
         }
     }
 
-    /** It did not close: what is left of it may still write. */
+    /** The member did not close in time, and its remaining threads may still write. */
     record Stuck(CloseTimeoutException cause) implements Standing {
         @Override
         public void requireClosed(ShardId shard) throws IOException {
@@ -78,7 +78,7 @@ sealed interface Standing {
         }
     }
 
-    /** The group goes on without this node, for ever. */
+    /** This node was permanently removed from the group. */
     record Removed() implements Standing {
         @Override
         public Part part() {

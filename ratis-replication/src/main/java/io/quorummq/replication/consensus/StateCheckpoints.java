@@ -16,7 +16,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The checkpoints of the state: one at a time, begun between two entries once it is wanted. */
+/**
+ * Runs the checkpoints of the replicated state, one at a time. A requested checkpoint starts between two log entries.
+ */
 final class StateCheckpoints {
     private static final Logger LOG = LoggerFactory.getLogger(StateCheckpoints.class);
 
@@ -40,7 +42,7 @@ final class StateCheckpoints {
         this.appliedIndex = appliedIndex;
     }
 
-    /** The files go on from this one. */
+    /** Records the checkpoint from which the files were recovered. */
     void recovered(TermIndex end) {
         latest = new Checkpointed(end);
     }
@@ -50,7 +52,7 @@ final class StateCheckpoints {
         entriesApplied.incrementAndGet();
     }
 
-    /** Log bytes applied since the last one began. */
+    /** Returns the number of log bytes applied since the last checkpoint started. */
     long bytesSince() {
         return bytesSince.get();
     }
@@ -59,18 +61,24 @@ final class StateCheckpoints {
         return entriesApplied.get();
     }
 
-    /** The next call of {@link #beginIfWanted} begins one, unless one is running; whether it will. */
+    /**
+     * Requests that the next call of {@link #beginIfWanted} starts a checkpoint, unless one is running. Returns whether
+     * it will.
+     */
     boolean want() {
         wanted.set(!running.get());
         return wanted.get();
     }
 
-    /** Whether one was asked for, has not begun, and could: Ratis does not even ask when nothing was applied since. */
+    /**
+     * Returns whether a checkpoint has been requested, has not started, and is able to start. Ratis does not even
+     * trigger one if nothing has been applied since the last.
+     */
     boolean isWaiting() {
         return wanted.get() && appliedIndex.getAsLong() > Math.max(0, index());
     }
 
-    /** On the applying thread; does not wait for it. */
+    /** Starts a requested checkpoint without waiting for it to finish. Runs on the thread that applies entries. */
     void beginIfWanted() throws IOException {
         if (wanted.getAndSet(false) && running.compareAndSet(false, true)) {
             bytesSince.set(0);
@@ -98,24 +106,24 @@ final class StateCheckpoints {
         }
     }
 
-    /** Where the last finished one ends; -1 before the first. */
+    /** Returns the index at which the last finished checkpoint ends, or -1 if there is none. */
     long index() {
         var last = latest;
         return last == null ? -1 : last.getIndex();
     }
 
-    /** The last finished one, as Ratis wants to see it. */
+    /** Returns the last finished checkpoint as a Ratis snapshot. */
     @Nullable
     SnapshotInfo latest() {
         return latest;
     }
 
-    /** From now on one that is cut short is no failure. */
+    /** Marks the member as closing, so that an interrupted checkpoint is no longer treated as a failure. */
     void close() {
         closed = true;
     }
 
-    /** It has no files of Ratis' kind. */
+    /** Presents a checkpoint to Ratis as a snapshot without any snapshot files. */
     private record Checkpointed(TermIndex termIndex) implements SnapshotInfo {
         @Override
         public TermIndex getTermIndex() {

@@ -4,11 +4,14 @@ package io.quorummq.replication.consensus;
 import java.nio.ByteBuffer;
 
 /**
- * An entry of the log at which every replica hashes its whole state. It changes nothing, so it needs no place in the sequence of
- * a term, and no fence keeps it out.
+ * A Raft log entry at which every replica hashes its whole state. The entry changes nothing, so it needs no sequence
+ * number within a term and is not subject to fencing.
  */
 final class VerificationEntry {
-    /** No version of a file entry begins like this; a program that does not know it refuses it as an unknown version. */
+    /**
+     * The first byte of the entry. No version of a file entry starts with it, so a release that does not know this
+     * entry rejects it as an unknown version.
+     */
     private static final byte KIND = 'V';
 
     private VerificationEntry() {}

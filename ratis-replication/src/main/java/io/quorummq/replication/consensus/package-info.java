@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** One Raft group on one node: its log, its members, and whom they elect. */
+/** Runs one Raft group on one node: its log, its membership and its leader elections. */
 @NullMarked
 package io.quorummq.replication.consensus;
 

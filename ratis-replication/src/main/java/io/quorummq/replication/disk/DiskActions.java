@@ -12,7 +12,10 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What a node does about a disk that gets full: it shortens its log, lets another lead, and at last takes no part. */
+/**
+ * Carries out a node's reactions to a disk that is filling up: it shortens the Raft log, transfers leadership, and
+ * finally stops participating in the cluster.
+ */
 public final class DiskActions implements DiskGuard.Actions {
     private static final Logger LOG = LoggerFactory.getLogger(DiskActions.class);
     private static final Duration HAND_OVER_MAX = Duration.ofSeconds(20);
@@ -20,7 +23,12 @@ public final class DiskActions implements DiskGuard.Actions {
     private final RaftMember member;
     private final Consumer<Optional<String>> sendsRefused;
 
-    /** @param sendsRefused hears why sends are refused from now on, or that they are taken again */
+    /**
+     * Creates the actions.
+     *
+     * @param sendsRefused receives the reason why sends are rejected from now on, or an empty value when they are
+     *     accepted again
+     */
     public DiskActions(RaftMember member, Consumer<Optional<String>> sendsRefused) {
         this.member = member;
         this.sendsRefused = sendsRefused;
@@ -54,7 +62,10 @@ public final class DiskActions implements DiskGuard.Actions {
         }
     }
 
-    /** A node that is open, that was removed meanwhile, or that opens when it has got its files, stays as it is. */
+    /**
+     * Reopens the member. Does nothing if it is already open, was removed in the meantime, or will open by itself after
+     * a snapshot transfer.
+     */
     @Override
     public void open() throws IOException {
         if (member.part() == RaftMember.Part.CLOSED && !member.isInstalling()) {
@@ -62,7 +73,7 @@ public final class DiskActions implements DiskGuard.Actions {
         }
     }
 
-    /** A leader alone would only lead again. */
+    /** Steps down as leader, except in a single-node cluster, where this node would only be elected again. */
     private void resign() throws InterruptedException {
         if (member.membership().members().size() < 2
                 || member.leaderRole().leadership().isEmpty()) {

@@ -9,8 +9,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a full disk from being a fault: as room goes, this node first refuses sends, then gives up its reserve and steps down,
- * then closes; as room comes back, it opens and takes sends again by itself.
+ * Prevents a full disk from causing a node failure. As free space shrinks, the node first rejects sends, then releases
+ * its reserved space and steps down, and finally closes. When space becomes available again, it reopens and accepts
+ * sends automatically.
  */
 public final class DiskGuard {
     private final LongSupplier freeBytes;
@@ -19,30 +20,36 @@ public final class DiskGuard {
     private final Actions actions;
     private final Logger log;
     private volatile State state = State.ROOMY;
-    /** What was logged since the state last changed: a full disk is looked at ten times a second, and may stay full for days. */
+    /**
+     * The messages logged since the last state change. They are not repeated, because a full disk is checked ten times
+     * a second and may stay full for days.
+     */
     private final Set<String> told = new HashSet<>();
 
-    /** How the room on the disk stands. */
+    /** The state of the free disk space. */
     public enum State {
-        /** There is enough. */
+        /** There is enough free space. */
         ROOMY,
-        /** Sends are refused; receives and deletes go on, and may make room. */
+        /** Sends are rejected. Receives and deletes continue and may free space. */
         LOW,
-        /** The reserve is given up, so that a checkpoint and the purge behind it have room; another node should lead. */
+        /**
+         * The reserve has been released, so that there is space for a checkpoint and the log purge that follows it.
+         * Another node should become the leader.
+         */
         SHORT,
-        /** This node takes no part. */
+        /** This node does not participate in the cluster. */
         CLOSED
     }
 
     /**
-     * Where the room on the disk becomes another matter.
+     * The free-space thresholds at which the state changes.
      *
-     * @param lowBytes below this sends are refused
-     * @param criticalBytes below this the reserve goes; below it again, the node closes
+     * @param lowBytes below this, sends are rejected
+     * @param criticalBytes below this, the reserve is released; if free space falls below it again, the node closes
      * @param reserveBytes the size of the reserve
      */
     public record Levels(long lowBytes, long criticalBytes, long reserveBytes) {
-        /** One gigabyte, a quarter of it, an eighth of it. */
+        /** The defaults: low at 1 GiB, critical at 256 MiB, and a reserve of 128 MiB. */
         public static final Levels DEFAULT = new Levels(1L << 30, 1L << 28, 1L << 27);
 
         public Levels {
@@ -52,28 +59,34 @@ public final class DiskGuard {
             }
         }
 
-        /** Room has come back only when there is clearly more, so that the state does not flap. */
+        /**
+         * Returns the free space at which the disk counts as recovered. It is well above the low threshold, so that the
+         * state does not flap.
+         */
         long roomyBytes() {
             return lowBytes + lowBytes / 8;
         }
     }
 
-    /** Space put aside. */
+    /** Disk space that is set aside for emergencies. */
     public interface Reserve {
-        /** Takes the space, if it was given up; fails where there is none. */
+        /** Allocates the reserve if it is not allocated. Fails if there is not enough space. */
         void take() throws IOException;
 
-        /** Gives it to whoever writes next. */
+        /** Releases the reserved space for other writes. */
         void giveUp() throws IOException;
     }
 
-    /** What this node does about it. Called on the thread that ticks; may fail, and is tried again at the next tick. */
+    /**
+     * The node's reactions to state changes. They are called on the polling thread, and an action that fails is retried
+     * at the next poll.
+     */
     public interface Actions {
         void refuseSends(String reason) throws Exception;
 
         void allowSends() throws Exception;
 
-        /** Begins a checkpoint, so that the log shrinks, and lets another node lead if one can. */
+        /** Starts a checkpoint so that the log can shrink, and transfers leadership if another node can take over. */
         void makeRoom() throws Exception;
 
         void close(String reason) throws Exception;
@@ -81,7 +94,11 @@ public final class DiskGuard {
         void open() throws Exception;
     }
 
-    /** @param freeBytes what this process may still write on the disk of the data */
+    /**
+     * Creates a guard.
+     *
+     * @param freeBytes supplies the space that this process can still use on the data disk
+     */
     public DiskGuard(LongSupplier freeBytes, Levels levels, Reserve reserve, Actions actions) {
         this(freeBytes, levels, reserve, actions, LoggerFactory.getLogger(DiskGuard.class));
     }
@@ -98,7 +115,7 @@ public final class DiskGuard {
         return state;
     }
 
-    /** Looks once; to be called every second or so, on one thread. */
+    /** Checks the free space once. Must be called about once a second, always from the same thread. */
     public void tick() {
         State before;
         do {
@@ -117,7 +134,10 @@ public final class DiskGuard {
         } while (state != before);
     }
 
-    /** A write found no room before this noticed: the node closes at once, on the thread that ticks. */
+    /**
+     * Closes the node immediately because a write ran out of space before the periodic check noticed. Must be called on
+     * the polling thread.
+     */
     public void full() {
         if (state == State.CLOSED) {
             return;
@@ -144,7 +164,7 @@ public final class DiskGuard {
         return free >= levels.roomyBytes() + levels.reserveBytes();
     }
 
-    /** The reserve is taken at the first look as well, not only when room has come back. */
+    /** Allocates the reserve if needed. This also covers the first check, and not only a recovery from low space. */
     private State roomy() {
         takeReserve();
         return State.ROOMY;

@@ -8,7 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/** A file of zeros that is deleted when the disk gets full. */
+/** Reserves disk space as a file of zeros, which is deleted when the disk fills up. */
 public final class ReserveFile implements DiskGuard.Reserve {
     private static final int CHUNK_BYTES = 1 << 20;
 

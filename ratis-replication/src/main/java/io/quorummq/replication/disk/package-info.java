@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** What a node does while its disk gets full, and when it has room again. */
+/** Handles a node's disk filling up, and the recovery when space is available again. */
 @NullMarked
 package io.quorummq.replication.disk;
 

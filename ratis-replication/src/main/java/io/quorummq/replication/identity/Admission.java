@@ -12,7 +12,10 @@ import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Gives a node without token and identity the new identity under which the cluster admits it, if it does. */
+/**
+ * Obtains a new identity from the cluster for a node that has neither a bootstrap token nor an identity, provided that
+ * the cluster has admitted the node.
+ */
 final class Admission {
     static final Duration PAUSE = Duration.ofSeconds(1);
 
@@ -31,7 +34,10 @@ final class Admission {
         this.pause = pause;
     }
 
-    /** Waits until a node answers that knows; refuses when nobody has admitted this node. */
+    /**
+     * Waits for a definite response from another node and returns the new identity. Throws if this node has not been
+     * admitted.
+     */
     MemberIdentity admit() throws InterruptedException {
         if (cluster.others().isEmpty()) {
             throw new ConfigurationException(
@@ -62,7 +68,7 @@ final class Admission {
         }
     }
 
-    /** Whether no node has answered yet that can tell. */
+    /** Returns whether this node is still waiting for a definite response. */
     boolean isWaiting() {
         return isWaiting;
     }
@@ -75,7 +81,8 @@ final class Admission {
                 answers.add(AdmissionService.parse(label, answered.text()));
                 unknown.put(label, "is not the leader");
             } else if (outcome instanceof Outcome.Refused refused) {
-                // another cluster's node at this address, or one that is not up yet: only who leads can say no
+                // The endpoint belongs to a node of another cluster, or to one that has not finished starting. Only the
+                // leader can deny admission.
                 unknown.put(label, refused.reason());
             } else if (outcome instanceof Outcome.Silent silent) {
                 unknown.put(label, silent.reason());

@@ -10,25 +10,28 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
 
-/** All admissions of a cluster, oldest first, one a label: the content of the replicated file {@value #FILE}. */
+/**
+ * All admissions of a cluster, oldest first and at most one per label. This is the content of the replicated file
+ * {@value #FILE}.
+ */
 public record AdmissionList(List<AdmissionRecord> records) {
     public static final String FILE = "cluster/admissions";
 
-    /** What a cluster begins with. */
+    /** The list of a newly formed cluster. */
     public static final AdmissionList EMPTY = new AdmissionList(List.of());
 
     private static final int VERSION = 1;
     private static final String HEADER = "quorummq-admissions ";
 
-    /** Copies the list. */
+    /** Makes a defensive copy of the list. */
     public AdmissionList {
         records = List.copyOf(records);
     }
 
     /**
-     * The list of these bytes.
+     * Parses a list from its file content.
      *
-     * @throws IllegalArgumentException if they are none, or of a version from the future
+     * @throws IllegalArgumentException if the content is malformed or has a newer version
      */
     public static AdmissionList parse(byte[] bytes) {
         var lines =
@@ -51,7 +54,7 @@ public record AdmissionList(List<AdmissionRecord> records) {
         return text.toString().getBytes(UTF_8);
     }
 
-    /** The uuid that a node of this label is to be given now. */
+    /** Returns the UUID to assign to a node with this label, if it has an open admission. */
     public Optional<UUID> open(String label) {
         return of(label).filter(found -> found.state() == State.OPEN).map(AdmissionRecord::member);
     }
@@ -60,7 +63,7 @@ public record AdmissionList(List<AdmissionRecord> records) {
         return records.stream().filter(found -> found.label().equals(label)).findFirst();
     }
 
-    /** With this one instead of an earlier one of the same label. */
+    /** Returns a copy with the given admission, which replaces any earlier one for the same label. */
     public AdmissionList with(AdmissionRecord admitted) {
         var changed = new ArrayList<>(without(admitted.label()).records);
         changed.add(admitted);
@@ -72,7 +75,10 @@ public record AdmissionList(List<AdmissionRecord> records) {
                 records.stream().filter(kept -> !kept.label().equals(label)).toList());
     }
 
-    /** With the admission of this member in another state; unchanged when there is none. */
+    /**
+     * Returns a copy in which this member's admission has the given state. The list is unchanged if the member has no
+     * admission.
+     */
     public AdmissionList with(UUID member, State state) {
         UnaryOperator<AdmissionRecord> change = old -> old.member().equals(member) ? old.in(state) : old;
         return new AdmissionList(records.stream().map(change).toList());

@@ -9,9 +9,10 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node that the cluster has admitted as a new member, in the place of an earlier one or besides all.
+ * The record of a node that the cluster has admitted as a new member, either in addition to the existing members or to
+ * replace one.
  *
- * @param replaced the uuid that is to leave when the new member has caught up; null when none is
+ * @param replaced the UUID of the member to remove once the new member has caught up, or null if none is replaced
  */
 public record AdmissionRecord(
         String label,
@@ -22,16 +23,17 @@ public record AdmissionRecord(
     private static final String NOBODY = "-";
     private static final int FIELDS = 5;
 
-    /** How far it has come. */
+    /** The progress of an admission. */
     public enum State {
-        /** A node with this label that has no identity is given the uuid. */
+        /** A node with this label that has no identity is assigned the UUID. */
         OPEN,
         /**
-         * A node has said that it has the uuid on its disk: from now on it is given to nobody. To be recorded before the member is
-         * made a voter, so that one that loses its data again does not come back under a uuid that may have voted.
+         * A node has confirmed that it stored the UUID on disk, so the UUID is never assigned again. This state must be
+         * recorded before the member becomes a voter, so that a node that loses its data again cannot return under a
+         * UUID that may have voted.
          */
         TAKEN,
-        /** The member has caught up and votes; the one it replaces is gone. */
+        /** The member has caught up and votes, and the member that it replaces has been removed. */
         DONE;
 
         private static State of(String text) {

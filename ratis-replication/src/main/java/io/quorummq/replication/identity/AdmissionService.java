@@ -11,7 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
-/** Tells a node without an identity whether it may join, and as whom. */
+/** The peer service that tells a node without an identity whether it may join the cluster, and under which UUID. */
 public final class AdmissionService implements PeerService {
     static final String NAME = "admission";
 

@@ -5,21 +5,22 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Who may join, as the leader knows. It must have confirmed that it leads after the question came: an admission
- * that was taken must never be told as open again, or a member that lost its data would vote once more under its old uuid.
+ * Looks up on the leader which nodes may join the cluster. An implementation must confirm its leadership after the
+ * request arrives. An admission that was already taken must never be reported as open again, or a member that lost its
+ * data would vote a second time under its old UUID.
  */
 public interface Admissions {
     CompletableFuture<Answer> find(String label);
 
-    /** What is known of one node. */
+    /** The result of looking up a node's admission. */
     sealed interface Answer {
-        /** It is to join as this member. */
+        /** The node is to join as the given member. */
         record Open(UUID member) implements Answer {}
 
-        /** Nobody has asked for it, or whoever was admitted has joined already. */
+        /** No admission was requested for the node, or the admitted node has already joined. */
         record None() implements Answer {}
 
-        /** This node does not lead, so it cannot know. */
+        /** This node is not the leader and therefore cannot tell. */
         record Unknown() implements Answer {}
     }
 }

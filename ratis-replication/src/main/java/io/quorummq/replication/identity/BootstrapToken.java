@@ -9,8 +9,8 @@ import java.util.Objects;
 import java.util.UUID;
 
 /**
- * The right to take part in a cluster's first beginning, made with the instance and used up by its first start. A node that has
- * lost its data has no token any more.
+ * Authorizes a node to take part in the initial formation of a cluster. The token is created with the instance
+ * directory and consumed by the first start, so a node that has lost its data no longer has one.
  */
 public record BootstrapToken(UUID clusterId, String label, Map<String, UUID> members) {
     private static final int VERSION = 1;
@@ -20,7 +20,7 @@ public record BootstrapToken(UUID clusterId, String label, Map<String, UUID> mem
     private static final String COMMENT =
             "For the first start only, which deletes it. Never copy it into a data directory that was in use.";
 
-    /** Copies the map; refuses a label that is not among the members. */
+    /** Makes a defensive copy of the map, and rejects a label that is not among the members. */
     public BootstrapToken {
         members = Collections.unmodifiableMap(new LinkedHashMap<>(members));
         if (!members.containsKey(label)) {
@@ -32,7 +32,7 @@ public record BootstrapToken(UUID clusterId, String label, Map<String, UUID> mem
         }
     }
 
-    /** The uuid that this node is going to vote by. */
+    /** Returns the UUID under which this node will vote. */
     public UUID member() {
         return Objects.requireNonNull(members.get(label), "checked in the constructor");
     }

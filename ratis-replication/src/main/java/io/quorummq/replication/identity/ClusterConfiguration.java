@@ -11,11 +11,11 @@ import java.util.Map;
 import java.util.UUID;
 
 /**
- * What an instance is told of its cluster by {@code etc/cluster.properties}: which cluster, who this node is, and where all nodes
- * listen for each other, in the order of the file.
+ * The contents of {@code etc/cluster.properties}: the cluster ID, this node's label, and the peer endpoints of all
+ * nodes in file order.
  */
 public record ClusterConfiguration(UUID clusterId, String self, Map<String, NodeAddress> nodes) {
-    /** More voters make nothing safer and every write slower. */
+    /** The maximum number of nodes. More voters add no safety and slow down every write. */
     public static final int NODES_MAX = 9;
 
     private static final int VERSION = 1;
@@ -25,7 +25,10 @@ public record ClusterConfiguration(UUID clusterId, String self, Map<String, Node
     private static final String COMMENT =
             "The cluster of this node: node.id is the node itself, node.<id> where each listens for the others.";
 
-    /** Copies the map; refuses a cluster without this node, or with two nodes at one address. */
+    /**
+     * Makes a defensive copy of the map, and rejects a cluster that lacks this node or has two nodes with the same
+     * endpoint.
+     */
     public ClusterConfiguration {
         nodes = Collections.unmodifiableMap(new LinkedHashMap<>(nodes));
         NodeLabel.checked(self);
@@ -46,7 +49,7 @@ public record ClusterConfiguration(UUID clusterId, String self, Map<String, Node
         });
     }
 
-    /** Refuses a file that is missing or not as it must be. */
+    /** Reads the configuration. Throws if the file is missing or invalid. */
     public static ClusterConfiguration read(Path file) {
         var text = new DurableFile(file)
                 .read()
@@ -64,7 +67,7 @@ public record ClusterConfiguration(UUID clusterId, String self, Map<String, Node
         }
     }
 
-    /** On the disk when it returns. */
+    /** Writes the configuration. The file is durable when this method returns. */
     public void write(Path file) {
         var values = KeyValues.ofVersion(VERSION);
         values.put(CLUSTER, clusterId.toString());
@@ -73,12 +76,12 @@ public record ClusterConfiguration(UUID clusterId, String self, Map<String, Node
         new DurableFile(file).write(KeyValues.text(COMMENT, values));
     }
 
-    /** Where this node listens. */
+    /** Returns the endpoint on which this node listens. */
     public NodeAddress own() {
         return address(self);
     }
 
-    /** Refuses a node that is not in the file. */
+    /** Returns the endpoint of a node. Throws if the node is not in the configuration. */
     public NodeAddress address(String label) {
         var address = nodes.get(label);
         if (address == null) {
@@ -88,26 +91,26 @@ public record ClusterConfiguration(UUID clusterId, String self, Map<String, Node
         return address;
     }
 
-    /** All nodes but this one. */
+    /** Returns all nodes except this one. */
     public Map<String, NodeAddress> others() {
         var others = new LinkedHashMap<>(nodes);
         others.remove(self);
         return others;
     }
 
-    /** The same cluster as another of its nodes is told of it. */
+    /** Returns the configuration of the same cluster for another of its nodes. */
     public ClusterConfiguration of(String label) {
         return new ClusterConfiguration(clusterId, label, nodes);
     }
 
-    /** With a node more, or with another address of one. */
+    /** Returns a copy in which the given node is added or has a new endpoint. */
     public ClusterConfiguration with(String label, NodeAddress address) {
         var changed = new LinkedHashMap<>(nodes);
         changed.put(label, address);
         return new ClusterConfiguration(clusterId, self, changed);
     }
 
-    /** With a node less; this node itself stays. */
+    /** Returns a copy without the given node, which must not be this node. */
     public ClusterConfiguration without(String label) {
         var changed = new LinkedHashMap<>(nodes);
         changed.remove(label);

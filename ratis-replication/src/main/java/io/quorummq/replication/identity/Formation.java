@@ -14,9 +14,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Turns a node's token into its identity, once in the life of a member: every other node must have it on its disk by which nonce,
- * before this one has an identity by which it could vote. A second life of the same member would come with another nonce, and be
- * refused by every node that has kept its data.
+ * Exchanges a node's bootstrap token for its identity, which happens once in the lifetime of a member. Every other node
+ * must have durably recorded this member's nonce before this node gets an identity with which it could vote. A second
+ * incarnation of the same member would present a different nonce, and would be rejected by every node that still has
+ * its data.
  */
 final class Formation {
     static final Duration PAUSE = Duration.ofSeconds(1);
@@ -39,7 +40,7 @@ final class Formation {
         this.random = random;
     }
 
-    /** Waits until every other node has agreed; refuses when one does not. */
+    /** Waits until every other node has agreed and returns the new identity. Throws if any node rejects the request. */
     MemberIdentity form(BootstrapToken token) throws InterruptedException {
         check(token);
         var nonce = nonce(token.member());
@@ -51,7 +52,7 @@ final class Formation {
         return identity;
     }
 
-    /** The nodes that have not agreed yet; empty when none is waited for. */
+    /** Returns the nodes that have not agreed yet, or an empty string if this node is not waiting for any. */
     String waitingFor() {
         return waitingFor;
     }
@@ -73,7 +74,10 @@ final class Formation {
         }
     }
 
-    /** The same after a crash as before: whoever has agreed already agrees again. */
+    /**
+     * Returns this member's nonce. The nonce is persisted, so that nodes that agreed before a crash agree again
+     * afterward.
+     */
     private UUID nonce(UUID member) {
         var before = files.forming();
         if (before.isPresent()) {
@@ -88,7 +92,10 @@ final class Formation {
         return nonce;
     }
 
-    /** Also asks the nodes that came later: a token beside them is a token that was used before. */
+    /**
+     * Asks all other nodes until each has agreed. This includes nodes that joined later: if such nodes exist, the token
+     * has been used before.
+     */
     private void agreeWithAll(BootstrapToken token, UUID nonce) throws InterruptedException {
         var missing = cluster.others();
         while (true) {

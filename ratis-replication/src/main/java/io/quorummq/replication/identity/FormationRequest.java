@@ -5,10 +5,12 @@ import java.util.LinkedHashMap;
 import java.util.UUID;
 
 /**
- * "Remember that this member is being formed by this nonce."
+ * Asks another node to record that a member is being formed with a given nonce.
  *
- * @param begins hash of the files it begins with, restored from a backup; {@value IdentityFiles#WITH_NOTHING} otherwise
- * @param asked who is meant to hear it: a wrong address must not count as an answer
+ * @param begins the hash of the initial files that were restored from a backup, or
+ *     {@value IdentityFiles#WITH_NOTHING} if there are none
+ * @param asked the label of the intended recipient, so that a response from a wrong endpoint does not count as
+ *     agreement
  */
 record FormationRequest(UUID clusterId, String label, UUID member, UUID nonce, String begins, String asked) {
     static FormationRequest parse(String text) {

@@ -13,8 +13,8 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 
 /**
- * Agrees that another node is formed, and remembers it. To be offered from before this node has an identity of its own until it
- * ends.
+ * The peer service that approves and records the formation of other members. It must be available from before this node
+ * has its own identity until the node stops.
  */
 public final class FormationService implements PeerService {
     static final String NAME = "formation";
@@ -24,7 +24,11 @@ public final class FormationService implements PeerService {
     private final FormedMembers formed;
     private final Executor executor;
 
-    /** @param executor runs what waits for the disk */
+    /**
+     * Creates the service.
+     *
+     * @param executor runs the work that blocks on the disk
+     */
     public FormationService(ClusterConfiguration cluster, IdentityFiles files, Executor executor) {
         this.cluster = cluster;
         this.files = files;
@@ -68,7 +72,8 @@ public final class FormationService implements PeerService {
         }
         var initial = initialMembers().get(label);
         if (initial == null) {
-            // whoever came later has not seen the beginning, and must not vouch for what it cannot know
+            // A node that joined later did not witness the formation, so it must not vouch for something that it cannot
+            // know.
             throw new PeerRefusal("node " + cluster.self() + " did not take part in the formation of member " + label
                     + " and cannot confirm that this is its first start; run: quorummq cluster replace " + label);
         }
@@ -91,9 +96,12 @@ public final class FormationService implements PeerService {
         return begins.equals(IdentityFiles.WITH_NOTHING) ? "nothing" : "the files of the backup " + begins;
     }
 
-    /** Empty when this node was not among them, or has no data that would tell. */
+    /**
+     * Returns the initial members of the cluster. The map is empty if this node was not one of them or has no data that
+     * records them.
+     */
     private Map<String, UUID> initialMembers() {
-        // the token goes only after the identity has come
+        // Read the token first, because it is deleted only after the identity has been written.
         var token = files.token();
         return files.identity()
                 .map(MemberIdentity::initialMembers)

@@ -5,7 +5,7 @@ import io.quorummq.core.file.DurableFile;
 import java.util.Map;
 import java.util.UUID;
 
-/** What a node remembers of the others: by which nonce each was formed, for as long as its own data live. */
+/** Records the nonce with which each of the other members was formed. The record lasts as long as this node's data. */
 final class FormedMembers {
     private static final int VERSION = 1;
     private static final String MEMBER = "member.";
@@ -18,7 +18,10 @@ final class FormedMembers {
         this.file = file;
     }
 
-    /** Whether this member is formed by this nonce and by no other; remembered on the disk when it returns true. */
+    /**
+     * Records the member's nonce, and returns false if a different nonce was recorded for it before. When this returns
+     * true, the nonce is on disk.
+     */
     synchronized boolean remember(UUID member, UUID nonce) {
         var known = file.read().map(this::parse).orElse(Map.of());
         var before = known.get(member.toString());

@@ -9,8 +9,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out, before a node takes part in anything, as which member it may: the one it is, the one its token makes it, or the one it
- * is admitted as. A node that is none of these does not start.
+ * Determines this node's member identity before the node participates in anything. The identity is the one stored on
+ * disk, the one created from the bootstrap token, or the one assigned by an admission. A node that has none of these
+ * does not start.
  */
 public final class Identification {
     private static final Logger LOG = LoggerFactory.getLogger(Identification.class);
@@ -21,8 +22,11 @@ public final class Identification {
     private final Admission admission;
 
     /**
-     * @param peers calls the other nodes; this node's own {@link FormationService} must be reachable by then, since they may ask too
-     * @param random draws the nonce by which this member is formed
+     * Creates a resolver.
+     *
+     * @param peers calls the other nodes; this node's own {@link FormationService} must already be reachable,
+     *     because they may call it too
+     * @param random generates the nonce with which this member is formed
      */
     public Identification(
             ClusterConfiguration cluster, IdentityFiles files, Peers peers, Pause pause, RandomGenerator random) {
@@ -34,9 +38,11 @@ public final class Identification {
     }
 
     /**
-     * Waits for other nodes as long as it takes. The identity is on the disk when it returns.
+     * Returns this node's identity, waiting for other nodes for as long as necessary. The identity is on disk when this
+     * method returns.
      *
-     * @throws ConfigurationException if this node must not start, with the command that helps
+     * @throws ConfigurationException if this node must not start; the message names the command that fixes the
+     *     problem
      */
     public MemberIdentity identify() throws InterruptedException {
         var identity = files.identity();
@@ -52,7 +58,7 @@ public final class Identification {
         return token.isPresent() ? formation.form(token.get()) : admission.admit();
     }
 
-    /** What {@link #identify} waits for, in words; empty when nothing is waited for. */
+    /** Returns a description of what {@link #identify} is waiting for, or empty if it is not waiting. */
     public Optional<String> waitingFor() {
         if (!formation.waitingFor().isEmpty()) {
             return Optional.of(
@@ -79,7 +85,8 @@ public final class Identification {
                         files.tokenPath() + " is for cluster " + token.get().clusterId() + ", but " + files.data()
                                 + " belongs to cluster " + identity.clusterId() + "; remove the token");
             }
-            // a crash came before its deletion, or the bundle was copied over good data: the identity counts
+            // The node crashed before deleting the token, or the bundle was copied over valid data. The identity takes
+            // precedence.
             LOG.info("Deleting unused bootstrap token {}", files.tokenPath());
         }
         files.dropToken();

@@ -10,9 +10,12 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.UUID;
 
-/** The small files of a node's data directory that say who it is. Each change is on the disk when its method returns. */
+/**
+ * Reads and writes the small files in a node's data directory that record its identity. Every change is durable when
+ * its method returns.
+ */
 public final class IdentityFiles {
-    /** What a node begins with that was not restored from a backup. */
+    /** The initial state of a node that was not restored from a backup. */
     static final String WITH_NOTHING = "nothing";
 
     private static final int FORMING_VERSION = 1;
@@ -26,7 +29,10 @@ public final class IdentityFiles {
     private final DurableFile forming;
     private final DurableFile restored;
 
-    /** The one random number by which a member is formed, so that a second try is told from a second life. */
+    /**
+     * The random nonce with which a member is being formed. It distinguishes a retry from a second incarnation of the
+     * member.
+     */
     record Forming(UUID member, UUID nonce) {}
 
     public IdentityFiles(Path data) {
@@ -45,7 +51,7 @@ public final class IdentityFiles {
         return token.read().map(text -> BootstrapToken.parse(token.toString(), text));
     }
 
-    /** Replaces the one that is there. */
+    /** Writes the bootstrap token, replacing any existing one. */
     public void write(BootstrapToken made) {
         token.write(made.text());
     }
@@ -54,24 +60,26 @@ public final class IdentityFiles {
         return identity.read().map(text -> MemberIdentity.parse(identity.toString(), text));
     }
 
-    /** Replaces the one that is there. */
+    /** Writes the identity, replacing any existing one. */
     public void write(MemberIdentity earned) {
         identity.write(earned.text());
     }
 
-    /** Notes that the files of a node that is not yet formed were restored from a backup whose state has this hash. */
+    /**
+     * Records that the files of a node that is not yet formed were restored from a backup with the given state hash.
+     */
     public void restored(String hash) {
         var values = KeyValues.ofVersion(FORMING_VERSION);
         values.put(BEGINS, hash);
         restored.write(KeyValues.text("", values));
     }
 
-    /** Takes back {@link #restored}: the files are about to go. */
+    /** Undoes {@link #restored}, because the restored files are about to be deleted. */
     public void forgetRestored() {
         restored.delete();
     }
 
-    /** The hash of the files that this node begins with, or {@value #WITH_NOTHING}. */
+    /** Returns the hash of this node's initial files, or {@value #WITH_NOTHING}. */
     String begins() {
         return restored.read()
                 .map(text -> {
@@ -83,12 +91,12 @@ public final class IdentityFiles {
                 .orElse(WITH_NOTHING);
     }
 
-    /** Whether a replica's files lie here that nobody put aside for a new cluster. */
+    /** Returns whether the data directory contains replica files that were not restored for a new cluster. */
     boolean holdsUnknownShards() {
         return holdsShards() && !restored.exists();
     }
 
-    /** Whether a replica's files lie here; empty directories are none. */
+    /** Returns whether the data directory contains replica files. Empty directories do not count. */
     public boolean holdsShards() {
         try (var shards = Files.newDirectoryStream(data, "shard-*")) {
             for (var shard : shards) {
@@ -134,7 +142,7 @@ public final class IdentityFiles {
         forming.write(KeyValues.text("", values));
     }
 
-    /** What an identity makes superfluous. */
+    /** Deletes the token and the formation nonce, which are no longer needed once the node has an identity. */
     void dropToken() {
         token.delete();
         forming.delete();

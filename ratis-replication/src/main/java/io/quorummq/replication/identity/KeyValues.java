@@ -10,18 +10,19 @@ import java.util.UUID;
 import java.util.function.Function;
 
 /**
- * Text of {@code key=value} lines, of a file or a request, while it is being read: each key is taken once, and one that nobody took
- * is refused at the end. The letter case of keys does not matter. Refusals are {@link ConfigurationException}s that name the source, the key and the value.
+ * Parses the {@code key=value} lines of a file or a request. Each key is consumed once, and any key that was not
+ * consumed is rejected at the end. Keys are case-insensitive. Errors are {@link ConfigurationException}s that name the
+ * source, the key and the value.
  */
 final class KeyValues {
     private static final String VERSION = "version";
     private static final int SHOWN_CHARACTERS_MAX = 60;
 
     private final String source;
-    /** By the key in small letters. */
+    /** The values that have not been consumed yet, by lower-case key. */
     private final Map<String, Value> left;
 
-    /** As it was written. */
+    /** A key and its value, as they were written. */
     private record Value(String key, String text) {}
 
     private KeyValues(String source, Map<String, Value> values) {
@@ -50,7 +51,7 @@ final class KeyValues {
         return new KeyValues(source, values);
     }
 
-    /** The text of these values, under a comment unless that is empty. */
+    /** Formats the values as text, preceded by the comment unless it is empty. */
     static String text(String comment, Map<String, String> values) {
         var text = new StringBuilder();
         if (!comment.isEmpty()) {
@@ -61,14 +62,14 @@ final class KeyValues {
         return text.toString();
     }
 
-    /** What a file of this version begins with. */
+    /** Returns a new map that contains only the version entry, with which every file begins. */
     static Map<String, String> ofVersion(int version) {
         var values = new LinkedHashMap<String, String>();
         values.put(VERSION, Integer.toString(version));
         return values;
     }
 
-    /** Refuses what a newer program wrote. */
+    /** Consumes the version, and rejects text that was written by a newer release. */
     KeyValues upToVersion(int known) {
         int version = take(VERSION, "an integer of at least 1", Integer::parseInt);
         if (version > known) {
@@ -98,7 +99,10 @@ final class KeyValues {
         return take(key, "a uuid", UUID::fromString);
     }
 
-    /** Takes a value that must be there; whatever the function throws of an illegal argument is refused as not allowed. */
+    /**
+     * Consumes a required value. If the reader function throws an illegal argument exception, the value is rejected as
+     * not allowed.
+     */
     <T> T take(String key, String allowed, Function<String, T> reader) {
         var value = left.remove(key);
         if (value == null) {
@@ -111,7 +115,7 @@ final class KeyValues {
         }
     }
 
-    /** Takes all values whose keys are this prefix and a node's label, in their order. */
+    /** Consumes all values whose keys consist of the prefix and a node label, in their original order. */
     <T> Map<String, T> byLabel(String prefix, String allowed, Function<String, T> reader) {
         left.forEach((key, value) -> {
             if (key.startsWith(prefix) && !NodeLabel.isAllowed(key.substring(prefix.length()))) {
@@ -122,7 +126,10 @@ final class KeyValues {
         return all(prefix, allowed, reader);
     }
 
-    /** Takes all values whose keys begin with this prefix, in their order, by the rest of the key. */
+    /**
+     * Consumes all values whose keys begin with the prefix. Returns them in their original order, keyed by the rest of
+     * the key.
+     */
     <T> Map<String, T> all(String prefix, String allowed, Function<String, T> reader) {
         var result = new LinkedHashMap<String, T>();
         for (var key :
@@ -132,7 +139,7 @@ final class KeyValues {
         return result;
     }
 
-    /** Refuses what is left. */
+    /** Rejects any key that has not been consumed. */
     void end() {
         for (var value : left.values()) {
             throw new ConfigurationException(source + ": unknown key " + shown(value.key()));

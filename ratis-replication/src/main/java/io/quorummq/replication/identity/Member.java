@@ -4,7 +4,8 @@ package io.quorummq.replication.identity;
 import java.util.UUID;
 
 /**
- * One node's place in a group. The uuid is what votes; a wiped node comes back under a new one. The label is for people.
+ * One node's membership in a Raft group. The UUID identifies the voter, and a node whose data was wiped returns under a
+ * new one. The label is the human-readable name.
  */
 public record Member(UUID id, String label, String host, int port) {
     public Member {

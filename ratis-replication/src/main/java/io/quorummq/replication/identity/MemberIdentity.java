@@ -11,9 +11,9 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 
 /**
- * Who a data directory is: the uuid by which it votes, and how far it has come.
+ * The identity of a data directory: the UUID under which the node votes, and its membership state.
  *
- * @param initialMembers those the cluster began with, if this node was one of them; else empty
+ * @param initialMembers the initial members of the cluster if this node was one of them, otherwise empty
  */
 public record MemberIdentity(UUID clusterId, String label, UUID member, State state, Map<String, UUID> initialMembers) {
     private static final int VERSION = 1;
@@ -24,16 +24,19 @@ public record MemberIdentity(UUID clusterId, String label, UUID member, State st
     private static final String INITIAL = "member.";
     private static final String COMMENT = "Who these data are. Do not change, do not copy to another node.";
 
-    /** How far a member has come. */
+    /** The stage that a member has reached. */
     public enum State {
-        /** Formed by all initial members; its vote may be missing, because it may never have been open. */
+        /**
+         * The member was formed together with all initial members. Its vote file may be missing, because its Raft group
+         * may never have been opened.
+         */
         NEW,
-        /** Admitted under a new uuid; begins with nothing, and is told everything by the others. */
+        /** The member was admitted under a new UUID. It starts empty and receives all data from the other nodes. */
         JOINING,
-        /** Has been open: without its vote it must not start again. */
+        /** The member's Raft group has been opened before, so it must not start again without its vote file. */
         MEMBER;
 
-        /** Whether Raft may begin with an empty vote and an empty log. */
+        /** Returns whether Raft may start with no vote and an empty log. */
         public boolean mayBeginEmpty() {
             return this != MEMBER;
         }
@@ -50,7 +53,7 @@ public record MemberIdentity(UUID clusterId, String label, UUID member, State st
         }
     }
 
-    /** Copies the map. */
+    /** Makes a defensive copy of the map. */
     public MemberIdentity {
         initialMembers = Collections.unmodifiableMap(new LinkedHashMap<>(initialMembers));
     }
@@ -63,7 +66,7 @@ public record MemberIdentity(UUID clusterId, String label, UUID member, State st
         return new MemberIdentity(cluster.clusterId(), cluster.self(), member, State.JOINING, Map.of());
     }
 
-    /** The same member once its vote is on the disk. */
+    /** Returns the identity of this member once its vote is on disk. */
     public MemberIdentity begun() {
         return new MemberIdentity(clusterId, label, member, State.MEMBER, initialMembers);
     }

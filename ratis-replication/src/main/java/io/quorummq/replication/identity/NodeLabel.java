@@ -3,14 +3,17 @@ package io.quorummq.replication.identity;
 
 import java.util.regex.Pattern;
 
-/** What people call a node, {@code n1}: also the name of its directory and of its certificate. */
+/**
+ * Validates node labels. A label such as {@code n1} is the human-readable name of a node, and also the name of its
+ * directory and its certificate.
+ */
 public final class NodeLabel {
-    /** In words, for refusals. */
+    /** Describes the valid labels, for error messages. */
     public static final String ALLOWED =
             "1 to 32 lower-case letters, digits and '-', starting and ending with a letter or digit," + " but not 'id'";
 
     private static final Pattern PATTERN = Pattern.compile("[a-z0-9]([a-z0-9-]{0,30}[a-z0-9])?");
-    /** {@code node.id} in cluster.properties is the own label. */
+    /** This label is reserved, because {@code node.id} in cluster.properties holds the node's own label. */
     private static final String RESERVED = "id";
 
     private NodeLabel() {}
@@ -20,9 +23,9 @@ public final class NodeLabel {
     }
 
     /**
-     * The label itself.
+     * Returns the label after validating it.
      *
-     * @throws IllegalArgumentException if no node can be called so
+     * @throws IllegalArgumentException if it is not a valid node label
      */
     public static String checked(String label) {
         if (!isAllowed(label)) {

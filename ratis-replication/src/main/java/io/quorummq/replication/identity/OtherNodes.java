@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
 
-/** Asks the other nodes all at once while this one starts, and waits for every answer. */
+/** Sends a request to all other nodes in parallel while this node is starting, and waits for every response. */
 final class OtherNodes {
     private static final Duration LIMIT = Duration.ofSeconds(5);
 
@@ -24,14 +24,14 @@ final class OtherNodes {
         this.peers = peers;
     }
 
-    /** What came of asking one node. */
+    /** The outcome of the request to one node. */
     sealed interface Outcome {
         record Answered(String text) implements Outcome {}
 
-        /** It did nothing and will not do it later. */
+        /** The node rejected the request and will not execute it later. */
         record Refused(String reason) implements Outcome {}
 
-        /** Not there, or too late: to be asked again. */
+        /** The node was unreachable or did not respond in time, so the request should be retried. */
         record Silent(String reason) implements Outcome {}
     }
 

@@ -5,12 +5,12 @@ import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** Lets time pass between two tries. */
+/** Waits between two attempts. */
 @FunctionalInterface
 public interface Pause {
     void of(Duration time) throws InterruptedException;
 
-    /** By the clock on the wall; ends early when the thread is interrupted. */
+    /** Returns an implementation that waits in real time. The wait ends early if the thread is interrupted. */
     static Pause real() {
         return time -> {
             new CountDownLatch(1).await(time.toMillis(), TimeUnit.MILLISECONDS);

@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** Who this node is in its cluster: the token it begins with, the identity it earns by it, and how a lost one is replaced. */
+/**
+ * Establishes a node's identity in its cluster: the bootstrap token that it starts with, the identity that it obtains
+ * with the token, and the replacement of a lost identity.
+ */
 @NullMarked
 package io.quorummq.replication.identity;
 

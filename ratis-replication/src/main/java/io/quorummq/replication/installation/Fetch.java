@@ -28,7 +28,10 @@ import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One attempt to copy the files of one source into the side directory, to the end or not at all. */
+/**
+ * One attempt to download a snapshot from one source node into the staging directory. The snapshot takes effect
+ * completely or not at all.
+ */
 public final class Fetch {
     private static final Logger LOG = LoggerFactory.getLogger(Fetch.class);
     private static final Duration CALL_LIMIT = Duration.ofSeconds(30);
@@ -44,14 +47,21 @@ public final class Fetch {
     private final SnapshotImport.LocalFiles localFiles;
     private volatile boolean cancelled;
 
-    /** What was copied: the state at this entry, correct once redo has passed a later one, and the group as the source knows it. */
+    /**
+     * The result of a download: the log position of the copied state, the later index that replay must pass before the
+     * state is consistent, and the group configuration as the source knows it.
+     */
     public record Fetched(LogPosition position, long redoUntil, ByteBuffer configuration, long blocks) {}
 
     private record Offer(LogPosition position, int manifestBytes, ByteBuffer configuration) {}
 
     private record Batch(List<Block> blocks, CompletableFuture<byte[]> answer) {}
 
-    /** @param timer keeps the source's lease while files are read or synced here */
+    /**
+     * Creates an attempt.
+     *
+     * @param timer renews the lease on the source while files are being read or synced locally
+     */
     Fetch(
             Peers peers,
             ScheduledExecutorService timer,
@@ -67,22 +77,23 @@ public final class Fetch {
         this.localFiles = localFiles;
     }
 
-    /** The attempt under way, and any later one, ends soon. */
+    /** Cancels the current attempt and any later one. Cancellation takes effect soon, not immediately. */
     void cancel() {
         cancelled = true;
     }
 
     /**
-     * Copies and makes complete: when this returns, the next opening of the store finds the new state. On any exception the old
-     * state stands, unless the process dies in between. What came from a source that failed is left for the next one:
-     * {@link SnapshotImport#drop} is to be called when there is none.
+     * Downloads and completes a snapshot. When this method returns, the store will have the new state the next time it
+     * is opened. If it throws, the old state remains, unless the process dies in between. Data received from a source
+     * that failed is kept for the next source; call {@link SnapshotImport#drop} if there is none.
      *
-     * @param keepers nodes that may have to send the log behind the copy: asked to keep it, though they may refuse
-     * @param indexMin the state must be that of this entry or of a later one
-     * @param stillWanted asked last thing, with the position of the copy
-     * @throws PeerRefusal the source has nothing to send now
-     * @throws IOException the source was not reached or died
-     * @throws StoreFailure the local disk refused
+     * @param keepers the nodes that may have to send the log entries after the snapshot; they are asked to retain
+     *     them, but may decline
+     * @param indexMin the lowest acceptable log index of the snapshot
+     * @param stillWanted checked as the last step, with the position of the snapshot
+     * @throws PeerRefusal if the source currently has nothing to send
+     * @throws IOException if the source was unreachable or died
+     * @throws StoreFailure if the local disk failed
      */
     Fetched from(NodeAddress source, List<NodeAddress> keepers, long indexMin, Predicate<LogPosition> stillWanted)
             throws PeerRefusal, IOException, InterruptedException {
@@ -127,7 +138,7 @@ public final class Fetch {
         }
     }
 
-    /** Asks nodes to keep their logs behind an entry for the length of a lease; they may refuse. */
+    /** Asks nodes to retain their logs after the given index for the duration of a lease. They may decline. */
     static void holdLogs(Peers peers, String shard, UUID target, List<NodeAddress> keepers, long index) {
         for (var keeper : keepers) {
             ask(peers, shard, keeper, SnapshotCall.HOLD.request(shard, target, index));
@@ -146,7 +157,10 @@ public final class Fetch {
         });
     }
 
-    /** A side directory that stays is dropped by the next attempt, and by the next opening of the store. */
+    /**
+     * Discards the partial download. If the staging directory cannot be deleted now, the next attempt or the next
+     * opening of the store deletes it.
+     */
     private void abandon(SnapshotImport arriving) {
         try {
             arriving.abandon();

@@ -32,11 +32,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Installs the files of another replica on this one, the target: one installation at a time, on a thread of its own.
+ * Receives a snapshot of another replica's files on this node, the target. One snapshot transfer runs at a time, on a
+ * dedicated thread.
  *
- * <p>Ratis only says that an installation is needed; it is given no finished one to load. When all files are there and durable the
- * node closes its part in the group and opens it again, which is the way a crash at that moment would take, too. So no change of
- * leader can come between Ratis' own steps, of which there are several that it never takes up again.
+ * <p>Ratis only signals that a transfer is needed, and is never given a finished snapshot to load. Once all files are
+ * durable, the node closes and reopens its Raft group, which is also the path that a crash at that moment would take. A
+ * leader change therefore cannot interrupt Ratis' own installation steps, several of which Ratis never resumes.
  */
 public final class Installer {
     private static final Logger LOG = LoggerFactory.getLogger(Installer.class);
@@ -62,20 +63,23 @@ public final class Installer {
     private volatile long catchUpIndex = -1;
     private volatile long lastHoldNanos;
 
-    /** The part in the group for which an installation is made. */
+    /** The open Raft member that has fallen behind and needs a snapshot transfer. */
     public interface Behind {
-        /** The other members, the most promising source first. */
+        /** Returns the other members, with the most promising source first. */
         List<NodeAddress> others();
 
         long appliedIndex();
 
-        /** Begins one soon. Must not wait for Ratis, whose lock is held. */
+        /** Starts a checkpoint soon. Must not wait for Ratis, because its lock is held. */
         void checkpoint();
 
-        /** Whether checkpoints of its own must not shorten its log, which has to connect to what will be installed. */
+        /**
+         * Sets whether the member's log must be retained despite its own checkpoints. The log has to connect to the
+         * snapshot that is being transferred.
+         */
         void keepLog(boolean keep);
 
-        /** Closes and opens again; does nothing where this part was closed meanwhile. */
+        /** Closes and reopens the member. Does nothing if it was closed in the meantime. */
         void reopen();
     }
 
@@ -94,14 +98,17 @@ public final class Installer {
     }
 
     /**
-     * Raft: this replica cannot go on from the leader's log, which begins at this entry. Called under Ratis' lock.
+     * Handles Raft's notice that this replica cannot continue from the leader's log, which begins at the given entry.
+     * Called with the Ratis lock held.
      *
-     * @param askAgain fails when Ratis shall ask again, and completes at once where no files are needed; until then Ratis answers for us
+     * @param askAgain is failed when Ratis should repeat the notice, and is completed immediately if no transfer is
+     *     needed; while it is incomplete, Ratis responds to the leader on our behalf
      */
     public synchronized void behind(long firstInLog, Behind part, CompletableFuture<?> askAgain) {
         if (part.appliedIndex() >= firstInLog) {
-            // A leader that knows nothing yet of this member, or has missed its answers. Ratis tells it where to go on
-            // once there is a checkpoint so late, and begins none while it waits for an installation.
+            // The leader knows nothing about this member yet, or has missed its responses. Ratis tells the leader where
+            // to continue once a recent enough checkpoint exists, but does not start a checkpoint while it waits for a
+            // snapshot transfer.
             part.checkpoint();
             askAgain.complete(null);
             return;
@@ -117,7 +124,10 @@ public final class Installer {
         }
     }
 
-    /** Ratis waits for an installation that the old leader asked for, whatever the new one has: it has to be told to ask anew. */
+    /**
+     * Fails the pending notice so that Ratis repeats it. Otherwise Ratis would keep waiting for the transfer that the
+     * old leader requested, regardless of what the new leader's log contains.
+     */
     public void leaderChanged() {
         CompletableFuture<?> answer;
         synchronized (this) {
@@ -148,7 +158,10 @@ public final class Installer {
         }
     }
 
-    /** From the first source that sends all, or what is missing still when another one failed; null when none did. */
+    /**
+     * Tries the sources in turn, and returns null if none of them completes the transfer. After a source fails, the
+     * next one sends only the blocks that are still missing.
+     */
     private @Nullable Fetched attempt(
             Supplier<List<NodeAddress>> others,
             LocalFiles localFiles,
@@ -204,14 +217,17 @@ public final class Installer {
             } catch (CancellationException e) {
                 throw e;
             } catch (RuntimeException e) {
-                // a full disk, a manifest that is damaged: the old files stand
+                // The cause may be a full disk or a damaged manifest. The old files remain in place.
                 LOG.warn("Shard {}: failed to install the snapshot from {}", shard, source, e);
             }
         }
         return null;
     }
 
-    /** It is tried every few seconds, for as long as the others are down. */
+    /**
+     * Logs each distinct failure as a warning only once, because the transfer is retried every few seconds while the
+     * other nodes are down.
+     */
     private void warnOnce(NodeAddress source, Exception failure) {
         var line = "could not get a snapshot from " + source + ": " + failure.getMessage();
         boolean fresh;
@@ -225,7 +241,7 @@ public final class Installer {
         }
     }
 
-    /** Lets Ratis ask again after a pause. */
+    /** Ends the current transfer, and lets Ratis repeat its notice after a pause. */
     private void done() {
         CompletableFuture<?> answer;
         synchronized (this) {
@@ -249,11 +265,13 @@ public final class Installer {
     }
 
     /**
-     * Installs while this node has no part in the group, from whoever sends them, until it has succeeded. Only what differs is fetched.
-     * Runs on a thread of its own; {@code then} runs on it too, before another installation can begin.
+     * Transfers a snapshot while this node's Raft group is closed, from any node that can send one, and retries until
+     * it succeeds. Only the blocks that differ are fetched. The transfer runs on a dedicated thread, and {@code then}
+     * runs on the same thread before another transfer can begin.
      *
-     * @param limit how long to try
-     * @return completes after {@code then}; fails with a {@link CancellationException} when stopped
+     * @param limit how long to keep trying
+     * @return a future that completes after {@code then}, or fails with a {@link CancellationException} if the
+     *     transfer is stopped
      */
     public synchronized CompletableFuture<Void> installClosed(
             Supplier<List<NodeAddress>> others, long indexMin, Duration limit, Finish then) {
@@ -283,7 +301,10 @@ public final class Installer {
         return finished;
     }
 
-    /** What is to be done with the files in place, or, with null, without them. */
+    /**
+     * A callback for the end of a snapshot transfer. It receives the result once the files are in place, or null if no
+     * snapshot was received.
+     */
     public interface Finish {
         void finish(@Nullable Fetched fetched) throws IOException;
     }
@@ -313,7 +334,10 @@ public final class Installer {
         }
     }
 
-    /** While this replica goes through the log behind an installed state, the others have to keep it. */
+    /**
+     * Asks the other nodes to retain their logs while this replica replays the entries that follow a transferred
+     * snapshot.
+     */
     public void catchUp(Behind part, long lastLogIndex) {
         if (catchUpIndex < 0) {
             return;
@@ -330,12 +354,15 @@ public final class Installer {
         return working != null;
     }
 
-    /** The node opens: installations are possible again. */
+    /** Allows snapshot transfers again. Called when the node opens its Raft group. */
     public synchronized void start() {
         stopped = false;
     }
 
-    /** Ends the installation that runs, and waits for that unless called by itself; none begins before {@link #start}. */
+    /**
+     * Stops the running transfer and waits for it to end, unless called from the transfer's own thread. No transfer
+     * begins until {@link #start} is called.
+     */
     public synchronized void stop() {
         stopped = true;
         notifyAll();

@@ -10,8 +10,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How far this node's log must stay for replicas that are catching up: each holds it behind an entry, on a lease. Holds give way
- * when the disk gets short, since a full disk would stop the node.
+ * Tracks how much of this node's Raft log must be retained for replicas that are catching up. Each replica holds the
+ * log after a given entry, under a lease. All holds are dropped when disk space runs low, because a full disk would
+ * stop the node.
  */
 public final class LogHolds {
     private static final Logger LOG = LoggerFactory.getLogger(LogHolds.class);
@@ -24,14 +25,21 @@ public final class LogHolds {
 
     private record Hold(long index, long untilNanos) {}
 
-    /** @param freeBytes room on the log's disk; below the minimum nothing is held */
+    /**
+     * Creates an instance without any holds.
+     *
+     * @param freeBytes supplies the free space on the log's disk; below the minimum, nothing is retained
+     */
     public LogHolds(LongSupplier nanoTicker, LongSupplier freeBytes, long freeBytesMin) {
         this.nanoTicker = nanoTicker;
         this.freeBytes = freeBytes;
         this.freeBytesMin = freeBytesMin;
     }
 
-    /** The log behind this entry stays; takes the place of what the holder held before. Answers whether it does. */
+    /**
+     * Retains the log after the given index, replacing the holder's previous hold. Returns whether the hold was
+     * granted.
+     */
     public synchronized boolean hold(UUID holder, long index, Duration lease) {
         if (diskIsShort() || (holds.size() >= HOLDS_MAX && !holds.containsKey(holder))) {
             return false;
@@ -48,7 +56,10 @@ public final class LogHolds {
         holds.remove(holder);
     }
 
-    /** Up to which entry the log may go when it is not needed up to {@code wanted} by this node itself. */
+    /**
+     * Returns the index up to which the log may be purged, given that this node itself does not need it up to
+     * {@code wanted}.
+     */
     public synchronized long limit(long wanted) {
         var now = nanoTicker.getAsLong();
         holds.values().removeIf(hold -> hold.untilNanos() - now < 0);
@@ -64,7 +75,7 @@ public final class LogHolds {
                 wanted, holds.values().stream().mapToLong(Hold::index).min().orElse(wanted));
     }
 
-    /** Whether there is no room for a log that only others need. */
+    /** Returns whether disk space is too low to retain log entries that only other nodes need. */
     public boolean diskIsShort() {
         return freeBytes.getAsLong() < freeBytesMin;
     }

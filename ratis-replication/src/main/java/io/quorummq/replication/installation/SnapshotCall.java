@@ -11,29 +11,36 @@ import java.util.UUID;
 import java.util.function.Consumer;
 
 /**
- * What a target asks of a source, and how it is written: a byte for the call, the shard, the target's member id, then what belongs to
- * the call. A new program must understand an old one here while a cluster is upgraded: calls are added, never changed.
+ * The requests that the target of a snapshot transfer sends to the source, and their encoding: one byte for the request
+ * type, the shard, the target's member id, and then the request's arguments. A new release must understand an old one
+ * during a rolling upgrade, so requests may be added but never changed.
  */
 enum SnapshotCall {
-    /** The least index wanted; answered with term, index, length of the manifest, and the configuration. */
+    /**
+     * Takes the lowest acceptable index. The response holds the term, the index, the manifest length and the
+     * configuration.
+     */
     BEGIN(1),
-    /** An offset; answered with a part of the manifest. */
+    /** Takes an offset. The response holds a part of the manifest. */
     MANIFEST(2),
-    /** Number of blocks, then file, number and length of each; answered with length and bytes of each. */
+    /**
+     * Takes a block count, followed by the file, number and length of each block. The response holds the length and
+     * bytes of each block.
+     */
     BLOCKS(3),
-    /** Nothing; keeps the lease. */
+    /** Takes no arguments and renews the lease. */
     RENEW(4),
-    /** Nothing; answered with the entry that redo has to pass. */
+    /** Takes no arguments. The response holds the index that replay must pass. */
     END(5),
-    /** An index: the log behind it is still needed. */
+    /** Takes an index, after which the source is asked to retain its log. */
     HOLD(6);
 
-    /** Bytes of blocks, or of a manifest, in one answer; a single larger block is sent all the same. */
+    /** The maximum bytes of blocks or of a manifest in one response. A single larger block is still sent. */
     static final int BATCH_BYTES_MAX = 1 << 20;
 
     static final int BATCH_BLOCKS_MAX = 4096;
 
-    /** A full batch and one more block of the largest size. */
+    /** The maximum size of a response: a full batch plus one more block of the largest size. */
     static final int ANSWER_BYTES_MAX = 2 * BATCH_BYTES_MAX + BATCH_BLOCKS_MAX * Integer.BYTES;
 
     private static final int BLOCK_REQUEST_BYTES = Long.BYTES + 2 * Integer.BYTES;
@@ -44,7 +51,7 @@ enum SnapshotCall {
         this.code = (byte) code;
     }
 
-    /** Each shard has a source of its own. */
+    /** Returns the name of the peer service. Each shard has its own. */
     static String service(String shard) {
         return "snapshot-" + shard;
     }

@@ -21,11 +21,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The source's side of installations: one export for each target, which ends when the target has not been heard of for the length
- * of a lease. It outlives them all: a source comes when a replica opens, and goes with its exports when that closes.
+ * Serves snapshot transfers on the source node. It keeps one export per target, which ends if the target makes no
+ * request for the duration of a lease. The service outlives its sources: a source is registered when the replica opens,
+ * and is removed with its exports when the replica closes.
  */
 public final class SnapshotService implements PeerService {
-    /** How long an export and its hold on the log stay without a word from the target. */
+    /** How long an export and its hold on the log are kept without a request from the target. */
     public static final Duration LEASE = Duration.ofSeconds(60);
 
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotService.class);
@@ -38,7 +39,10 @@ public final class SnapshotService implements PeerService {
     private final Map<UUID, LeasedExport> exports = new HashMap<>();
     private @Nullable SnapshotSource source;
 
-    /** One export; its manifest is encoded once, since all its parts have to come from the same. */
+    /**
+     * An export with its lease. The manifest is encoded once, because all of its parts must come from the same
+     * encoding.
+     */
     private static final class LeasedExport {
         private final SnapshotExport export;
         private final ByteBuffer manifest;
@@ -51,7 +55,11 @@ public final class SnapshotService implements PeerService {
         }
     }
 
-    /** @param executor where files are read */
+    /**
+     * Creates the service.
+     *
+     * @param executor runs the file reads
+     */
     public SnapshotService(String shard, LogHolds holds, LongSupplier nanoTicker, Executor executor) {
         this.shard = shard;
         this.holds = holds;
@@ -64,7 +72,7 @@ public final class SnapshotService implements PeerService {
         return SnapshotCall.service(shard);
     }
 
-    /** From now on this replica can be copied; null: no longer, and all copies in the making end. */
+    /** Sets the replica that other nodes may copy. Null removes it and ends all transfers in progress. */
     public synchronized void offer(@Nullable SnapshotSource now) {
         source = now;
         if (now == null) {
@@ -73,7 +81,7 @@ public final class SnapshotService implements PeerService {
         }
     }
 
-    /** Ends what nobody asks for any more; to be called now and then. */
+    /** Ends the exports whose lease has expired, or all of them if disk space is low. Must be called periodically. */
     public synchronized void expire() {
         var now = nanoTicker.getAsLong();
         var diskIsShort = !exports.isEmpty() && holds.diskIsShort();
@@ -203,7 +211,10 @@ public final class SnapshotService implements PeerService {
         return new byte[0];
     }
 
-    /** The export goes, the log stays held until the lease is over: the target still has to come back with the files. */
+    /**
+     * Closes the export. The log stays held until the lease expires, because the target still has to reopen with the
+     * new files.
+     */
     private synchronized byte[] end(UUID target) throws PeerRefusal {
         var last = required(target);
         var redoUntil = last.export.redoUntil();
@@ -236,7 +247,7 @@ public final class SnapshotService implements PeerService {
         return now;
     }
 
-    /** Members that are being sent files now. */
+    /** Returns the members to which a snapshot is currently being sent. */
     public synchronized List<UUID> targets() {
         return List.copyOf(exports.keySet());
     }

@@ -5,18 +5,21 @@ import io.quorummq.replication.peer.PeerRefusal;
 import io.quorummq.replication.store.DamageException;
 import io.quorummq.replication.store.SnapshotExport;
 
-/** A replica whose files others may copy. Called from any thread. */
+/** A replica whose files other nodes may copy. The methods may be called from any thread. */
 public interface SnapshotSource {
     /**
-     * A copy in the making, at an entry not before the given one.
+     * Starts an export at the given index or a later one.
      *
-     * @throws PeerRefusal there is none now, and why; asking again later may help
+     * @throws PeerRefusal if no export is possible now; the message gives the reason, and a later retry may succeed
      */
     SnapshotExport export(long indexMin) throws PeerRefusal;
 
-    /** The group's configuration as this replica knows it, in Ratis' own encoding; never older than an export made before. */
+    /**
+     * Returns the group's configuration as this replica knows it, in Ratis' encoding. It is never older than an export
+     * that was started earlier.
+     */
     byte[] configuration() throws PeerRefusal;
 
-    /** A block of this replica turned out to be damaged while it was read for another. */
+    /** Reports that a block of this replica was found to be damaged while it was being read for another node. */
     void damaged(DamageException damage);
 }

@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** How a replica, the target, gets the files of another one, the source, and what the source keeps for it meanwhile. */
+/**
+ * Implements snapshot transfers, in which one replica, the target, copies the files of another, the source, and the
+ * source retains its log in the meantime.
+ */
 @NullMarked
 package io.quorummq.replication.installation;
 

@@ -3,7 +3,10 @@ package io.quorummq.replication.leadership;
 
 import java.io.IOException;
 
-/** The log did not take an operation within the time limit, because too many bytes were waiting; it is not in the log. */
+/**
+ * Thrown when the log did not accept an operation within the time limit because too many bytes were waiting. The
+ * operation is not in the log.
+ */
 public final class BacklogFullException extends IOException {
     private static final long serialVersionUID = 1L;
 

@@ -6,17 +6,23 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
-/** How a leader steps down. Both complete exceptionally when it did not work. */
+/**
+ * The operations with which a leader steps down or transfers leadership. The returned futures complete exceptionally on
+ * failure.
+ */
 public interface Ballot {
-    /** Gives the leadership of this term up, to nobody in particular; nothing happens when this node does not lead in it. */
+    /**
+     * Gives up leadership of the given term without naming a successor. Does nothing if this node is not the leader in
+     * that term.
+     */
     CompletableFuture<Void> stepDown(long term);
 
-    /** Has another member elected, once it has caught up; writes are refused meanwhile. */
+    /** Transfers leadership to another member once it has caught up. Writes are rejected in the meantime. */
     CompletableFuture<Void> transfer(UUID member, Duration limit);
 
-    /** A member that could lead instead of this node: one that answers; empty when there is none. */
+    /** Returns a responsive member that could become the leader instead of this node, or empty if there is none. */
     Optional<UUID> successor();
 
-    /** Whether this node leads the group in this term, as far as it knows. */
+    /** Returns whether this node is the leader in the given term, as far as it knows. */
     boolean leads(long term);
 }

@@ -3,7 +3,10 @@ package io.quorummq.replication.leadership;
 
 import io.quorummq.replication.state.ReplicatedState;
 
-/** Lets this node lead only on files that are not known to be damaged; a refusal passes the leadership on to another node. */
+/**
+ * A leadership handler that lets this node act as leader only if its files are not known to be damaged. Otherwise it
+ * fails, which passes leadership to another node.
+ */
 public final class DamageCheckHandler implements LeadershipHandler {
     private final LeadershipHandler handler;
     private final ReplicatedState state;

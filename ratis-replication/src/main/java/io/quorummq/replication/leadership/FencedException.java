@@ -4,7 +4,10 @@ package io.quorummq.replication.leadership;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** This node may no longer write in the term it was writing in; the outcome of what was pending is unknown. */
+/**
+ * Thrown when this node may no longer write in the term in which it was writing. The outcome of pending operations is
+ * unknown.
+ */
 public final class FencedException extends IOException {
     private static final long serialVersionUID = 1L;
 

@@ -7,7 +7,10 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Operations that travel together: filled under the writer's lock, finished by the submitting thread after that. */
+/**
+ * A batch of file operations that becomes one Raft log entry. It is filled under the writer's lock and then finished by
+ * the submitting thread.
+ */
 final class GatheredEntry {
     private static final int BYTES_FIRST = 4 * 1024;
 
@@ -21,7 +24,11 @@ final class GatheredEntry {
     private long submittedRunningNanos;
     private boolean done;
 
-    /** @param expectedBytes what it is likely to hold */
+    /**
+     * Creates an empty batch.
+     *
+     * @param expectedBytes the expected size of its operations
+     */
     GatheredEntry(int expectedBytes, long nowNanos) {
         begunNanos = nowNanos;
         builder = new EntryBuilder(expectedBytes + BYTES_FIRST);
@@ -33,13 +40,13 @@ final class GatheredEntry {
         add(callback);
     }
 
-    /** Hears of this entry as its operations do, after them. */
+    /** Adds a callback that is notified of this entry's outcome, after the callbacks of the operations added so far. */
     void add(LogCallback callback) {
         callbacks.add(callback);
         awaited += callback.isAwaited() ? 1 : 0;
     }
 
-    /** How many wait for it. */
+    /** Returns the number of callbacks that a caller is waiting for. */
     int awaited() {
         return awaited;
     }
@@ -56,15 +63,15 @@ final class GatheredEntry {
         return builder.size();
     }
 
-    /** Without what an entry has before its first operation. */
+    /** Returns the size of the operations, excluding the entry header. */
     int operationBytes() {
         return builder.size() - emptyBytes;
     }
 
     /**
-     * It goes out now.
+     * Records that the entry is being submitted.
      *
-     * @param runningNanos now, by the time in which this process ran
+     * @param runningNanos the current time on a clock that advances only while this process is running
      */
     void submitted(long inSequence, long nowNanos, long runningNanos) {
         sequence = inSequence;
@@ -84,7 +91,7 @@ final class GatheredEntry {
         return submittedRunningNanos;
     }
 
-    /** It is committed, be it before those in front of it. */
+    /** Marks the entry as committed, which may be reported before earlier entries are. */
     void returned() {
         done = true;
     }
@@ -93,7 +100,10 @@ final class GatheredEntry {
         return done;
     }
 
-    /** In an array that wastes little: Ratis keeps it in its cache for a while. */
+    /**
+     * Returns the encoded entry in an array with little unused space, because Ratis keeps the array in its cache for a
+     * while.
+     */
     ByteBuffer finish(long term, long clockMillis) {
         var entry = builder.finish(term, sequence, clockMillis);
         var length = entry.remaining();

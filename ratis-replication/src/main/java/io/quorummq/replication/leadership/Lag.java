@@ -4,9 +4,9 @@ package io.quorummq.replication.leadership;
 import java.util.UUID;
 
 /**
- * How far another member is behind this leader's log.
+ * How far a follower is behind the leader's log.
  *
- * @param bytes of the entries it has not confirmed, give or take a few entries
- * @param silenceMillis since its last answer
+ * @param bytes the size of the entries that it has not acknowledged, accurate to within a few entries
+ * @param silenceMillis the time since its last response
  */
 public record Lag(UUID member, String label, long entries, long bytes, long silenceMillis) {}

@@ -13,9 +13,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** One file as its only writer sees it: its length counts what is in flight, its bytes are read when they have arrived. */
+/**
+ * The leader's view of one replicated file, of which it is the only writer. The length includes writes that are still
+ * in flight, and reads wait until those writes are committed.
+ */
 public final class LeaderFile {
-    /** For operations whose outcome nobody waits for: a failure fences, which everybody hears. */
+    /**
+     * A callback for operations whose outcome nobody waits for. A failure still fences the log, which every writer
+     * notices.
+     */
     public static final LogCallback UNHEARD = new LogCallback() {
         @Override
         public void committed() {}
@@ -24,7 +30,7 @@ public final class LeaderFile {
         public void failed(FencedException reason) {}
     };
 
-    /** More than a log may be silent before it fences itself. */
+    /** The maximum wait for a read. It is longer than the log may go without a commit before it fences itself. */
     private static final long READ_WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(60);
 
     private static final long OFFER_WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
@@ -52,41 +58,45 @@ public final class LeaderFile {
         return id;
     }
 
-    /** Its present name. */
+    /** Returns the file's current name. */
     public FileName name() {
         return name;
     }
 
-    /** Its length when all that is in flight has arrived. */
+    /** Returns the length that the file will have once all in-flight operations are committed. */
     public long length() {
         return length;
     }
 
-    /** Its length, less zeros at its end where it is known that nothing was written there. */
+    /** Returns the length without trailing zeros that are known never to have been written. */
     public long usedLength() {
         return changes() == 0 ? inheritedBytes : length;
     }
 
-    /** How often it was changed so far; while that stays the same, so do its bytes. */
+    /** Returns the number of changes so far. The file's contents are unchanged as long as this number is. */
     long changes() {
         return appended.get();
     }
 
-    /** Whether it was deleted, or replaced by another file of its name. */
+    /** Returns whether the file was deleted, or replaced by another file with the same name. */
     public boolean isDeleted() {
         return deleted;
     }
 
-    /** Writes bytes, which are copied before this returns; the callback hears when all of them are committed. */
+    /**
+     * Writes bytes, which are copied before this method returns. The callback is invoked when all of them are
+     * committed.
+     */
     public synchronized void write(long offset, ByteBuffer bytes, LogCallback callback) throws IOException {
         requireLive();
         writeFrom(0, offset, bytes, callback);
     }
 
     /**
-     * Writes bytes that belong to one sender alone: waits only a short time for room.
+     * Writes bytes that belong to a single sender, waiting only briefly for capacity in the log.
      *
-     * @throws BacklogFullException no room: the file is as it was, and its writer may live without these bytes
+     * @throws BacklogFullException if there is no capacity; the file is unchanged, and the writer may continue
+     *     without these bytes
      */
     public synchronized void offer(long offset, ByteBuffer bytes, LogCallback callback) throws IOException {
         requireLive();
@@ -101,7 +111,10 @@ public final class LeaderFile {
         }
     }
 
-    /** What no single operation can hold goes out in several; the commit of the last one implies the others'. */
+    /**
+     * Splits the bytes over several operations if they do not fit in one. The commit of the last operation implies the
+     * commit of the others.
+     */
     private void writeFrom(int start, long offset, ByteBuffer bytes, LogCallback callback) throws FencedException {
         var at = start;
         do {
@@ -117,35 +130,35 @@ public final class LeaderFile {
         return bytes.slice(bytes.position() + start, Math.min(bytes.remaining() - start, files.operationBytesMax()));
     }
 
-    /** Makes it so many zeros. */
+    /** Replaces the contents with the given number of zeros. */
     public synchronized void fill(long newLength) throws IOException {
         requireLive();
         append(new FileOperation.Fill(id, newLength), UNHEARD);
         length = newLength;
     }
 
-    /** Cuts it to a length, or extends it with zeros. */
+    /** Truncates the file to the given length, or extends it with zeros. */
     public synchronized void truncate(long newLength) throws IOException {
         requireLive();
         append(new FileOperation.Truncate(id, newLength), UNHEARD);
         length = newLength;
     }
 
-    /** Gives it another name; a file that had it is deleted. */
+    /** Renames the file. An existing file with the new name is deleted. */
     public void rename(FileName newName) throws IOException {
         files.rename(this, newName, UNHEARD);
     }
 
-    /** Deletes it; does nothing if it was deleted before. */
+    /** Deletes the file. Does nothing if it is already deleted. */
     public void delete() throws IOException {
         files.delete(this);
     }
 
     /**
-     * Fills the buffer with the bytes from an offset, when everything written to the file before is committed. Not to be called by
-     * a callback of the log, which it would wait for.
+     * Fills the buffer with the bytes at an offset, after waiting until all earlier writes to the file are committed.
+     * Must not be called from a log callback, because it would wait for that same thread.
      *
-     * @throws FencedException this node leads no more
+     * @throws FencedException if this node is no longer the leader
      */
     public void read(long offset, ByteBuffer into) throws IOException {
         requireLive();

@@ -18,16 +18,17 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutionException;
 
 /**
- * The files as their only writer sees them while it leads in one term: names, ids and lengths include the operations that are still in
- * flight, so that nothing but reading bytes waits for a commit. Safe for several threads. Make one for a leadership, not two: each
- * predicts the ids of the files it creates.
+ * The leader's view of the replicated files during one term, in which it is their only writer. Names, ids and lengths
+ * include operations that are still in flight, so only reading bytes has to wait for a commit. This class is
+ * thread-safe. Create exactly one instance per leadership, because each instance predicts the ids of the files that it
+ * creates.
  *
- * <p>Names change under one lock, the bytes of a file under its own; an operation is put into the log under the lock under which
- * the view changes, so that both have the same order. An operation for which the log has no room in time ends the leadership: to leave
- * it out would leave a hole.
+ * <p>Names are changed under one shared lock, and a file's bytes under that file's own lock. An operation is appended
+ * to the log under the same lock under which the view changes, so both have the same order. If the log has no capacity
+ * for an operation in time, the leadership ends, because skipping the operation would leave a hole.
  */
 public final class LeaderFiles {
-    /** Behind the name of a file that is about to replace another. */
+    /** The suffix of a temporary file that is about to replace another file. */
     private static final String REPLACEMENT = ".new";
 
     private final LogWriter log;
@@ -35,7 +36,7 @@ public final class LeaderFiles {
     private final NavigableMap<String, LeaderFile> names = new ConcurrentSkipListMap<>();
     private FileId nextId;
 
-    /** The view at the beginning of a leadership, when everything of earlier terms has been applied. */
+    /** Creates the view at the start of a leadership, once all entries of earlier terms have been applied. */
     public LeaderFiles(Leadership leadership, Store store) {
         this(leadership.log(), store);
     }
@@ -48,19 +49,19 @@ public final class LeaderFiles {
         table.names().forEach((name, id) -> names.put(name.value(), new LeaderFile(this, id, name, table.length(id))));
     }
 
-    /** The file of this name. */
+    /** Returns the file with the given name, if it exists. */
     public Optional<LeaderFile> find(FileName name) {
         return Optional.ofNullable(names.get(name.value()));
     }
 
-    /** All names that begin so, in order. */
+    /** Returns all file names with the given prefix, in sorted order. */
     public List<FileName> list(String prefix) {
         return names.subMap(prefix, prefix + Character.MAX_VALUE).keySet().stream()
                 .map(FileName::new)
                 .toList();
     }
 
-    /** A new, empty file. */
+    /** Creates a new, empty file. */
     public LeaderFile create(FileName name) throws IOException {
         synchronized (names) {
             if (names.containsKey(name.value())) {
@@ -74,7 +75,7 @@ public final class LeaderFiles {
         }
     }
 
-    /** The file of this name, made if there is none. */
+    /** Returns the file with the given name, creating it if it does not exist. */
     public LeaderFile findOrCreate(FileName name) throws IOException {
         synchronized (names) {
             var known = names.get(name.value());
@@ -106,9 +107,9 @@ public final class LeaderFiles {
     }
 
     /**
-     * Writes a small file anew: it has the old bytes or the new ones, never a mixture.
+     * Replaces a small file atomically, so that it has either the old or the new contents.
      *
-     * @return complete when the new bytes are committed
+     * @return a future that completes when the new contents are committed
      */
     public CompletableFuture<Void> replace(FileName name, ByteBuffer bytes) throws IOException {
         var replaced = new CompletableFuture<Void>();
@@ -135,7 +136,7 @@ public final class LeaderFiles {
         return replaced;
     }
 
-    /** All bytes of a small file; waits for those in flight. */
+    /** Reads a small file completely, waiting for writes that are in flight. */
     public Optional<ByteBuffer> readAll(FileName name) throws IOException {
         var file = find(name);
         if (file.isEmpty()) {
@@ -146,17 +147,23 @@ public final class LeaderFiles {
         return Optional.of(bytes.flip());
     }
 
-    /** Completes when everything appended before, to any file, is committed; fails when the leadership is lost. */
+    /**
+     * Returns a future that completes when all earlier operations, on any file, are committed. It fails if leadership
+     * is lost.
+     */
     public CompletableFuture<Void> barrier() {
         return log.barrier();
     }
 
-    /** As above, by a callback in the order of all operations, which therefore must not block; called in any case. */
+    /**
+     * Invokes the callback when all earlier operations are committed or leadership is lost. Callbacks run in operation
+     * order and therefore must not block.
+     */
     public void barrier(LogCallback callback) {
         log.barrier(callback);
     }
 
-    /** Waits for the {@link #barrier()}: as long as entries are confirmed, since a log that confirms none is fenced. */
+    /** Waits for a {@link #barrier()}. There is no timeout, because a log that stops committing entries is fenced. */
     public void sync() throws IOException {
         try {
             barrier().get();
@@ -172,12 +179,12 @@ public final class LeaderFiles {
         return store.table().zeroFrom(file);
     }
 
-    /** Whether the leadership is over: every operation and every read is refused. */
+    /** Returns whether the leadership has ended, in which case all operations and reads are rejected. */
     public boolean isFenced() {
         return log.isFenced();
     }
 
-    /** Ends the leadership: for whoever finds that what it wrote cannot be completed. */
+    /** Ends the leadership. This is for callers that cannot complete a write they have started. */
     public void fence(String reason) {
         log.fence(reason);
     }
@@ -186,7 +193,7 @@ public final class LeaderFiles {
         return log.operationBytesMax();
     }
 
-    /** Appends what cannot be left out. */
+    /** Appends an operation that must not be skipped. Fences the log if it has no capacity. */
     void append(FileOperation operation, LogCallback callback) throws FencedException {
         try {
             log.append(operation, callback);
@@ -196,13 +203,13 @@ public final class LeaderFiles {
         }
     }
 
-    /** Appends what its caller can do without, after a short wait for room. */
+    /** Appends an operation that the caller can do without, waiting only briefly for capacity. */
     void offer(FileOperation operation, LogCallback callback, long waitNanosMax)
             throws FencedException, BacklogFullException {
         log.append(operation, callback, waitNanosMax);
     }
 
-    /** Reads applied bytes; the caller has waited for them. */
+    /** Reads bytes that have been applied. The caller must already have waited for their commit. */
     void readApplied(LeaderFile file, long offset, ByteBuffer into) throws IOException {
         requireLeadership();
         try {
@@ -217,7 +224,7 @@ public final class LeaderFiles {
         requireLeadership();
     }
 
-    /** After the end of a leadership other entries change the files. */
+    /** Throws if the leadership has ended, because another leader's entries may then change the files. */
     private void requireLeadership() throws FencedException {
         if (log.isFenced()) {
             throw new FencedException("this node is no longer the leader in term " + log.term(), null);

@@ -22,10 +22,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has this node lead and step down: at most once in a term, and always fenced before another one may lead.
+ * Manages this node's transitions into and out of leadership. The node acts as leader at most once per term, and is
+ * always fenced before another node may become the leader.
  *
- * <p>News from Raft fence at once, on Raft's thread; everything that takes time happens on one thread of its own, in turn. A
- * leadership that failed, or whose hand-over failed, is never resumed: the node steps down and may lead again in a later term.
+ * <p>Events from Raft fence the log immediately, on Raft's thread. All slow work runs sequentially on a dedicated
+ * thread. A leadership that has failed, or whose transfer has failed, is never resumed: the node steps down and may
+ * become the leader again in a later term.
  */
 public final class LeaderRole implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderRole.class);
@@ -48,7 +50,12 @@ public final class LeaderRole implements AutoCloseable {
     private final AtomicBoolean steppingDown = new AtomicBoolean();
     private @Nullable Leadership current;
 
-    /** @param writers makes the writer of a term, not yet started, telling the consumer when it is fenced */
+    /**
+     * Creates the role with its own event thread.
+     *
+     * @param writers creates the log writer for a term, without starting it; the writer notifies the given consumer
+     *     when it is fenced
+     */
     public LeaderRole(
             String shard,
             UUID self,
@@ -64,7 +71,11 @@ public final class LeaderRole implements AutoCloseable {
                 Executors.newSingleThreadExecutor(new DaemonThreads("leadership-" + shard)));
     }
 
-    /** @param events does one thing after the other */
+    /**
+     * Creates the role with the given executor.
+     *
+     * @param events must run tasks one at a time, in order
+     */
     public LeaderRole(
             String shard,
             UUID self,
@@ -80,7 +91,10 @@ public final class LeaderRole implements AutoCloseable {
         this.events = events;
     }
 
-    /** The leadership in which this node serves and may write; empty on a follower, and as soon as the log is fenced. */
+    /**
+     * Returns the leadership in which this node serves clients and may write. The result is empty on a follower, and as
+     * soon as the log is fenced.
+     */
     public synchronized Optional<Leadership> leadership() {
         return Optional.ofNullable(current)
                 .filter(Leadership::isServing)
@@ -88,8 +102,9 @@ public final class LeaderRole implements AutoCloseable {
     }
 
     /**
-     * Stops serving, fences, and has the other member elected. Completes when it leads; otherwise exceptionally, and then this
-     * node has stepped down and any member may be elected next, this one included.
+     * Stops serving, fences the log, and transfers leadership to the given member. The future completes when that
+     * member is the leader. If it fails, this node has stepped down and any member may be elected next, including this
+     * one.
      */
     public CompletableFuture<Void> handOver(UUID successor, Duration limit) {
         if (successor.equals(self)) {
@@ -113,7 +128,7 @@ public final class LeaderRole implements AutoCloseable {
         });
     }
 
-    /** Stops serving, fences, and steps down, in favour of another member if one answers. */
+    /** Stops serving, fences the log, and steps down, in favor of another member if one is responsive. */
     public CompletableFuture<Void> resign() {
         return onEvents(leadership -> {
             stopServing(leadership);
@@ -122,8 +137,8 @@ public final class LeaderRole implements AutoCloseable {
     }
 
     /**
-     * As {@link #resign}, and for good: this node serves no more in whatever term, since it is about to close. Completes when the
-     * leadership is given up, even if nobody could take it.
+     * Steps down like {@link #resign}, but permanently: this node will not serve in any later term, because it is about
+     * to close. The future completes when leadership has been given up, even if no other member could take over.
      */
     public CompletableFuture<Void> retire() {
         Leadership last;
@@ -132,7 +147,7 @@ public final class LeaderRole implements AutoCloseable {
             last = current;
         }
         if (last != null && !last.isServing()) {
-            // what is just being started need not come to an end
+            // The broker is still starting, and there is no need to let it finish.
             last.log().fence("this node is stopping");
         }
         var done = new CompletableFuture<Void>();
@@ -155,7 +170,7 @@ public final class LeaderRole implements AutoCloseable {
         return done;
     }
 
-    /** Raft: this node leads and has applied everything of earlier terms. */
+    /** Handles Raft's notice that this node is the leader and has applied all entries of earlier terms. */
     public void onReady(long term) {
         synchronized (this) {
             if (retired) {
@@ -180,7 +195,7 @@ public final class LeaderRole implements AutoCloseable {
         enqueue(() -> begin(term));
     }
 
-    /** Raft: this node does not lead any more in this term. Never blocks. */
+    /** Handles Raft's notice that this node is no longer the leader in the given term. Never blocks. */
     public void onLost(long term) {
         Leadership lost;
         synchronized (this) {
@@ -192,7 +207,10 @@ public final class LeaderRole implements AutoCloseable {
         }
     }
 
-    /** Asks again for a step-down that did not happen: a leader that is fenced serves nobody. To be called now and then. */
+    /**
+     * Retries a step-down that did not take effect, because a fenced leader serves no clients. Must be called
+     * periodically.
+     */
     public void stepDownIfStuck() {
         Leadership stuck;
         synchronized (this) {
@@ -209,7 +227,9 @@ public final class LeaderRole implements AutoCloseable {
         }
     }
 
-    /** Fences and stops serving, without asking Raft for anything: what holds this node's division is being closed. */
+    /**
+     * Fences the log and stops serving, without making any request to Raft, because the Raft server is being closed.
+     */
     @Override
     public void close() {
         Leadership last;
@@ -246,7 +266,7 @@ public final class LeaderRole implements AutoCloseable {
             if (leadership.log().isFenced()) {
                 LOG.info("Shard {}: term {} ended before this node started serving: {}", shard, term, reason(e));
             } else if (e instanceof HeapTooSmallException) {
-                leadership.log().fence("the heap is too small"); // the handler has logged the details once
+                leadership.log().fence("the heap is too small"); // The handler has already logged the details.
             } else {
                 LOG.warn("Shard {}: could not become leader in term {}", shard, term, e);
             }
@@ -254,7 +274,10 @@ public final class LeaderRole implements AutoCloseable {
         }
     }
 
-    /** On whatever thread noticed; the rest follows on ours, after a beginning that may be running. */
+    /**
+     * Handles fencing on whichever thread detected it. The rest of the work runs on the event thread, after any startup
+     * that is still in progress.
+     */
     private void onFenced(Leadership leadership, FencedException reason) {
         LOG.info("Shard {}: fenced in term {}: {}", shard, leadership.term(), reason.getMessage());
         enqueue(() -> end(leadership));
@@ -297,9 +320,10 @@ public final class LeaderRole implements AutoCloseable {
     }
 
     /**
-     * Has another member elected rather than nobody: a follower's patience begins anew with each heartbeat and is checked only
-     * when it has slept it out, so the node that steps down without a successor is nearly always the first to stand again. One that is
-     * about to close does not step down: the others notice its end sooner than they would notice that.
+     * Transfers leadership to another member if possible, instead of only stepping down. A follower's election timeout
+     * restarts with each heartbeat and is checked only after a full sleep, so a node that steps down without a
+     * successor is nearly always the first to start the next election. A node that is about to close does not step
+     * down, because the others detect its shutdown sooner than they would detect a step-down.
      */
     private void passOn(long term) {
         if (ballot.leads(term)) {
@@ -330,7 +354,10 @@ public final class LeaderRole implements AutoCloseable {
         }
     }
 
-    /** In words: a lost leadership is no fault of the program, of which a stack trace would tell more. */
+    /**
+     * Returns the cause to log without a stack trace. Losing leadership is not a bug, so a stack trace would add
+     * nothing.
+     */
     private static Throwable reason(Exception failure) {
         return FutureFailure.cause(failure);
     }

@@ -5,7 +5,10 @@ import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
-/** The leadership of one node during one term, and the log writer that ends with it. */
+/**
+ * Represents one node's leadership during one Raft term, together with the log writer that is fenced when the
+ * leadership ends.
+ */
 public final class Leadership {
     private final long term;
     private final LogWriter log;
@@ -19,12 +22,12 @@ public final class Leadership {
         this.log = writers.apply(term, reason -> onFenced.accept(this, reason));
     }
 
-    /** The Raft term, different for every leadership there ever was in this group. */
+    /** Returns the Raft term, which is unique among all leaderships of this group. */
     public long term() {
         return term;
     }
 
-    /** The way into the log; fenced when the leadership is lost. */
+    /** Returns the writer for the Raft log. It is fenced when leadership is lost. */
     public LogWriter log() {
         return log;
     }

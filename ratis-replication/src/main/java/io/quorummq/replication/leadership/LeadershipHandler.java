@@ -2,26 +2,34 @@
 package io.quorummq.replication.leadership;
 
 /**
- * What runs on the leader only. Its methods are called on one thread, in turn: {@link #becomeLeader}, then one of the two
- * ways to leave, and never twice for one term.
+ * Starts and stops the components that run only on the leader. The methods are called sequentially on one thread: first
+ * {@link #becomeLeader}, then one of the two methods that end the leadership, and never twice for the same term.
  */
 public interface LeadershipHandler {
     /**
-     * This node leads and has applied all entries of earlier terms: start serving, writing through the leadership's log.
+     * Starts serving, with all writes going through the leadership's log. Called when this node is the leader and has
+     * applied all entries of earlier terms.
      *
-     * @throws Exception serving is impossible: everything begun has been closed again, and this node will step down
+     * @throws Exception if the node cannot serve; everything that was started must have been closed again, and this
+     *     node will step down
      */
     void becomeLeader(Leadership leadership) throws Exception;
 
     /**
-     * This node is about to step down and still can write: stop serving, finish writing. The log is fenced when this
-     * returns, whether normally or not.
+     * Stops serving and finishes pending writes. Called when this node is about to step down but can still write. The
+     * log is fenced when this method returns or throws.
      */
     void handOver(Leadership leadership) throws Exception;
 
-    /** The leadership is lost and its log fenced: stop serving at once; nothing can be written any more. */
+    /**
+     * Stops serving immediately. Called when leadership has been lost and the log is fenced, so nothing can be written
+     * any more.
+     */
     void loseLeadership(Leadership leadership) throws Exception;
 
-    /** Another node leads, or none that is known: to be noted only, on whatever thread. */
+    /**
+     * Called on an arbitrary thread when another node becomes the leader or no leader is known. Implementations should
+     * only record the change.
+     */
     default void leaderChanged() {}
 }

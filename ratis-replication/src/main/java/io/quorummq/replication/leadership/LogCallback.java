@@ -2,17 +2,24 @@
 package io.quorummq.replication.leadership;
 
 /**
- * Hears once what became of an operation. Called in the order of the operations, on the writer's callback thread, never on the
- * thread that applies entries; it must not block for long, since all later callbacks wait behind it.
+ * Receives the outcome of a log operation, exactly once. Callbacks are invoked in operation order on the writer's
+ * callback thread, never on the thread that applies entries. A callback must not block for long, because it delays all
+ * later callbacks.
  */
 public interface LogCallback {
-    /** The operation is on the disks of a majority and applied on this node. */
+    /** Called when the operation is on the disks of a majority and has been applied on this node. */
     void committed();
 
-    /** The operation was not confirmed: it may still come to be, or not. Nothing may be acknowledged. */
+    /**
+     * Called when the operation was not confirmed. It may or may not still take effect, so nothing may be acknowledged
+     * to a client.
+     */
     void failed(FencedException reason);
 
-    /** Whether somebody is held up until it is committed. If not, the operation waits a moment for one that is. */
+    /**
+     * Returns whether a caller is waiting for the commit. If not, the operation is held back briefly so that it can be
+     * batched with one that is awaited.
+     */
     default boolean isAwaited() {
         return true;
     }

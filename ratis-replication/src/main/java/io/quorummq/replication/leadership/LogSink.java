@@ -5,11 +5,12 @@ import io.quorummq.replication.state.ReplicatedState;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 
-/** Where a writer's entries go: the Raft group of which this node is the leader. */
+/** The destination of a log writer's entries: the Raft group of which this node is the leader. */
 public interface LogSink {
     /**
-     * Offers one entry. The future completes with the outcome once the entry is committed and applied here, or exceptionally
-     * when it was refused or its outcome is unknown. A refusal known at once is an already completed future, never an exception.
+     * Submits one entry. The future completes with the outcome once the entry is committed and applied on this node. It
+     * fails if the entry was rejected or its outcome is unknown. An immediate rejection is reported as an already
+     * completed future, never by throwing.
      */
     CompletableFuture<ReplicatedState.Outcome> submit(ByteBuffer entry);
 }

@@ -19,12 +19,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The one way into the log during one term: gathers operations of many threads into few entries, in order, and fences itself at
- * the first sign that this node may no longer write.
+ * The only writer to the Raft log during one term. It batches the operations of many threads into few entries,
+ * preserving their order, and fences itself at the first sign that this node may no longer write.
  *
- * <p>An entry goes out when none is in flight, after a short wait where several senders are under way or nobody waits for it, or when it is full. Entries
- * carry the term and a sequence from 1, so that a missing one makes all replicas drop the rest. Once fenced, always fenced:
- * everything pending fails, later operations are refused, and a new term needs a new writer.
+ * <p>An entry is submitted when it is full, or when no other entry is in flight. In the latter case it is delayed
+ * briefly if several senders are active or no caller is waiting for it. Each entry carries the term and a sequence
+ * number starting at 1, so that all replicas drop the entries that follow a missing one. Fencing is permanent: all
+ * pending operations fail, later ones are rejected, and a new term needs a new writer.
  */
 public final class LogWriter {
     private static final Logger LOG = LoggerFactory.getLogger(LogWriter.class);
@@ -45,16 +46,27 @@ public final class LogWriter {
     private boolean hasAlarm;
     private long alarmNanos;
 
-    /** What a writer needs from its surroundings; all of it outlives the term but the fencing hook. */
+    /**
+     * The dependencies of a log writer that outlive its term. The fencing callback does not, and is passed separately.
+     */
     public record Surroundings(
             String shard, LogSink sink, LongSupplier clockMillis, LongSupplier nanoTicker, Executor callbacks) {}
 
-    /** @param onFenced told once, off any lock, on whatever thread noticed */
+    /**
+     * Creates a writer.
+     *
+     * @param onFenced called once, with no lock held, on whichever thread detected the need to fence
+     */
     public LogWriter(long term, WritingLimits limits, Surroundings around, Consumer<FencedException> onFenced) {
         this(term, limits, around, onFenced, new DaemonThreads("log-writer-" + around.shard() + "-term-" + term));
     }
 
-    /** @param threads makes the thread that submits, not started; where it does nothing, {@link #submitOne} has to be called */
+    /**
+     * Creates a writer with a custom thread factory.
+     *
+     * @param threads creates the submitting thread without starting it; if that thread does nothing,
+     *     {@link #submitOne} must be called instead
+     */
     public LogWriter(
             long term,
             WritingLimits limits,
@@ -76,17 +88,20 @@ public final class LogWriter {
     }
 
     /**
-     * Takes an operation. Its bytes are copied before this returns; the callback comes later, in order, on another thread.
-     * Operations of one thread keep their order. Waits for room while too many bytes wait, and is woken by fencing.
+     * Appends an operation. Its bytes are copied before this method returns, and the callback is invoked later, in
+     * order, on another thread. The operations of one thread keep their order. This method blocks while too many bytes
+     * are waiting, and is woken by fencing.
      *
-     * @throws FencedException this writer is fenced: the operation is not in the log and the callback will not be called
-     * @throws BacklogFullException no room in time: as above. A caller that cannot do without the operation must {@link #fence}
+     * @throws FencedException if this writer is fenced; the operation is not in the log and the callback will not
+     *     be invoked
+     * @throws BacklogFullException if no capacity became available in time, with the same consequences. A caller
+     *     that cannot skip the operation must call {@link #fence}
      */
     public void append(FileOperation operation, LogCallback callback) throws FencedException, BacklogFullException {
         append(operation, callback, limits.roomWaitNanosMax());
     }
 
-    /** As above, but waits no longer for room than this caller may. */
+    /** Appends an operation, waiting at most the given time for capacity. */
     void append(FileOperation operation, LogCallback callback, long waitNanosMax)
             throws FencedException, BacklogFullException {
         var bytes =
@@ -105,14 +120,17 @@ public final class LogWriter {
         }
     }
 
-    /** Completes when everything appended before is committed and applied on this node; fails when this writer is fenced. */
+    /**
+     * Returns a future that completes when all earlier operations are committed and applied on this node. It fails if
+     * this writer is fenced.
+     */
     public CompletableFuture<Void> barrier() {
         var reached = new CompletableFuture<Void>();
         barrier(new BarrierCallback(reached));
         return reached;
     }
 
-    /** As above, by a callback in the order of the operations; called in any case. */
+    /** Invokes the callback, in operation order, when all earlier operations are committed or this writer is fenced. */
     void barrier(LogCallback callback) {
         lock.lock();
         try {
@@ -130,17 +148,20 @@ public final class LogWriter {
         }
     }
 
-    /** Ends this writer: everything pending fails, waiting threads wake, nothing more is submitted. Does not wait; idempotent. */
+    /**
+     * Fences this writer: all pending operations fail, blocked threads are woken, and nothing more is submitted. This
+     * method does not block and is idempotent.
+     */
     public void fence(String reason) {
         fence(reason, null);
     }
 
-    /** The term whose entries this writer writes. */
+    /** Returns the term for which this writer writes entries. */
     public long term() {
         return term;
     }
 
-    /** Whether this writer has ended. */
+    /** Returns whether this writer has been fenced. */
     public boolean isFenced() {
         lock.lock();
         try {
@@ -150,12 +171,12 @@ public final class LogWriter {
         }
     }
 
-    /** The most bytes that one operation may write. */
+    /** Returns the maximum number of bytes that one operation may write. */
     int operationBytesMax() {
         return limits.operationBytesMax();
     }
 
-    /** Bytes accepted but not yet given to Raft. */
+    /** Returns the number of bytes that were accepted but not yet submitted to Raft. */
     public long waitingBytes() {
         lock.lock();
         try {
@@ -165,15 +186,16 @@ public final class LogWriter {
         }
     }
 
-    /** After fencing: waits until no submission is under way any more. */
+    /** Waits, after fencing, until no submission is in progress. */
     boolean awaitStopped(long nanos) throws InterruptedException {
         submitter.join(Math.max(1, TimeUnit.NANOSECONDS.toMillis(nanos)));
         return !submitter.isAlive();
     }
 
     /**
-     * Fences when the oldest entry in flight has had no answer for too long: its outcome is unknown. To be called several times a second;
-     * when that did not happen this process stood still, and so did the answer.
+     * Fences this writer if the oldest in-flight entry has had no response for too long, because its outcome is then
+     * unknown. Must be called several times a second. A long gap between calls means that this process was paused, and
+     * does not count toward the timeout.
      */
     public void fenceIfOverdue() {
         GatheredEntry overdue;
@@ -189,7 +211,10 @@ public final class LogWriter {
         }
     }
 
-    /** Waking a thread costs more than most operations: only if it would not be awake in time by itself. */
+    /**
+     * Wakes the submitting thread only if it would not wake up in time by itself, because waking a thread costs more
+     * than most operations.
+     */
     private void wakeIfLate() {
         if (pending.mayGoOut()
                 || (pending.isOnlyGathering() && (!hasAlarm || pending.gatheringUntilNanos() - alarmNanos < 0))) {
@@ -250,7 +275,7 @@ public final class LogWriter {
         }
     }
 
-    /** Submits the next entry if one may go out now, and answers whether one did: on the thread that submits. */
+    /** Submits the next entry if one is ready, and returns whether it did. Must be called on the submitting thread. */
     public boolean submitOne() {
         GatheredEntry entry;
         lock.lock();
@@ -273,7 +298,8 @@ public final class LogWriter {
 
     private void submit(GatheredEntry entry) {
         var reply = sink.submit(entry.finish(term, clockMillis.getAsLong()));
-        // an answer that is there at once may be a refusal: whenComplete then runs here, before the next entry goes out
+        // An immediate reply may be a rejection. The completion handler then runs here, before the next entry is
+        // submitted.
         Unattended.whenDone(reply, (outcome, failure) -> onReply(entry, outcome, failure));
     }
 
@@ -316,7 +342,9 @@ public final class LogWriter {
         onFenced.accept(exception);
     }
 
-    /** Under the lock, so that callbacks of later operations queue up behind these. */
+    /**
+     * Schedules the callbacks. The lock must be held, so that the callbacks of later operations are queued after these.
+     */
     private void report(List<LogCallback> heard, @Nullable FencedException failure) {
         callbacks.execute(() -> {
             for (var callback : heard) {

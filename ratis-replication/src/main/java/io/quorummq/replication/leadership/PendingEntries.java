@@ -10,11 +10,11 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is not committed yet, in order: entries in flight, and behind them those that still gather operations. Says when the next one
- * may go out. To be used under the writer's lock.
+ * The ordered queue of uncommitted entries: first those in flight, then those that are still collecting operations. It
+ * decides when the next entry may be submitted. All access must be under the log writer's lock.
  */
 final class PendingEntries {
-    /** More than any operation needs besides the bytes it writes. */
+    /** An upper bound on the size of an operation, excluding the data that it writes. */
     private static final int OPERATION_BYTES_ROOM = 1024;
 
     private static final int GATHERING_SENDERS_MIN = 4;
@@ -30,7 +30,10 @@ final class PendingEntries {
     private long waitingBytes;
     private long lastSequence;
     private int lastEntryBytes;
-    /** While nothing is in flight the next entry waits for so many awaited operations, until then. */
+    /**
+     * While nothing is in flight, the next entry waits for this many awaited operations, but no longer than the
+     * deadline in the next field.
+     */
     private int gathering;
 
     private long gatheringUntilNanos;
@@ -43,12 +46,16 @@ final class PendingEntries {
         lookedAt = nanoTicker.getAsLong();
     }
 
-    /** Accepted but not in flight. */
+    /** Returns the number of bytes that were accepted but are not in flight. */
     long waitingBytes() {
         return waitingBytes;
     }
 
-    /** @param bytes what the operation writes */
+    /**
+     * Adds an operation to the last waiting entry, or to a new one if it does not fit.
+     *
+     * @param bytes the number of bytes that the operation writes
+     */
     void add(FileOperation operation, int bytes, LogCallback callback) {
         var entry = waiting.peekLast();
         if (entry == null || entry.bytes() + bytes + OPERATION_BYTES_ROOM > limits.entryBytesFull()) {
@@ -60,7 +67,7 @@ final class PendingEntries {
         waitingBytes += entry.bytes() - before;
     }
 
-    /** The entry whose commit implies that of all others; null when nothing is pending. */
+    /** Returns the last entry, whose commit implies the commit of all others, or null if nothing is pending. */
     @Nullable
     GatheredEntry last() {
         return waiting.isEmpty() ? inFlight.peekLast() : waiting.peekLast();
@@ -76,7 +83,10 @@ final class PendingEntries {
                 || (inFlight.isEmpty() && gatheringNanosLeft() <= 0);
     }
 
-    /** Whether an entry that may not go out yet will do so without another operation or answer, when it has gathered long enough. */
+    /**
+     * Returns whether the next entry is waiting only for its batching delay to expire, and not for another operation or
+     * a response.
+     */
     boolean isOnlyGathering() {
         return !waiting.isEmpty() && inFlight.isEmpty();
     }
@@ -86,13 +96,13 @@ final class PendingEntries {
         return awaited >= Math.max(1, gathering) ? 0 : gatheringUntilNanos() - nanoTicker.getAsLong();
     }
 
-    /** When the next entry goes out if nothing more comes. */
+    /** Returns the time at which the next entry is submitted if no further operations arrive. */
     long gatheringUntilNanos() {
         var next = waiting.getFirst();
         return next.awaited() == 0 ? next.begunNanos() + UNAWAITED_NANOS_MAX : gatheringUntilNanos;
     }
 
-    /** The next entry, in flight from now on. */
+    /** Removes the next entry and marks it as in flight. */
     GatheredEntry takeFirst() {
         var entry = waiting.removeFirst();
         gathering = 0;
@@ -104,7 +114,10 @@ final class PendingEntries {
         return entry;
     }
 
-    /** An entry is committed; answers those that count as such now, since none before them is missing. */
+    /**
+     * Marks an entry as committed. Returns the entries that can now be reported as committed because all earlier ones
+     * are.
+     */
     List<GatheredEntry> returned(GatheredEntry entry) {
         entry.returned();
         var committed = new ArrayList<GatheredEntry>();
@@ -118,8 +131,9 @@ final class PendingEntries {
     }
 
     /**
-     * Senders that were just answered soon send again. Without a wait for them they fall into two groups that take turns, and each waits
-     * for the other's entry as well as its own. A few senders are not held up.
+     * Delays the next entry so that the senders that were just acknowledged, which will soon send again, can join it.
+     * Without the delay, the senders split into two alternating groups, and each group waits for the other's entry as
+     * well as its own. There is no delay if there are only a few senders.
      */
     private void gatherAfter(GatheredEntry returned) {
         var senders =
@@ -133,8 +147,8 @@ final class PendingEntries {
     }
 
     /**
-     * The oldest entry in flight, if it has had no answer for too long. To be called several times a second; when that did not happen this
-     * process stood still, and so did the answer.
+     * Returns the oldest in-flight entry if it has had no response for too long, or null. Must be called several times
+     * a second. A long gap between calls means that this process was paused, and does not count toward the timeout.
      */
     @Nullable
     GatheredEntry overdue() {
@@ -149,7 +163,7 @@ final class PendingEntries {
                 : null;
     }
 
-    /** All of them, in order; none is pending any more. */
+    /** Removes all entries and returns them in order. */
     List<GatheredEntry> dropAll() {
         var dropped = new ArrayList<>(inFlight);
         dropped.addAll(waiting);

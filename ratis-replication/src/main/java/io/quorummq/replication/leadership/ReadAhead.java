@@ -6,11 +6,11 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * Small reads of one file out of larger ones: Artemis reads a page message by message, and whatever is read has the checksum of its
- * whole block verified. Not thread-safe.
+ * A read-ahead buffer that serves small reads of one file from larger ones. Artemis reads a page one message at a time,
+ * and every read verifies the checksum of its whole block. This class is not thread-safe.
  */
 public final class ReadAhead {
-    /** How much is read at a time; larger reads gain nothing from this. */
+    /** The number of bytes read at a time. Larger reads do not benefit from this buffer. */
     public static final int BYTES = 64 << 10;
 
     private final LeaderFile file;

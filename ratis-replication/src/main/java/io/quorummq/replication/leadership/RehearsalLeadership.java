@@ -20,8 +20,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * A leadership with files of its own and no Raft behind it: what it writes is applied at once and safe nowhere. A follower rehearses
- * with it what it will do as leader, so that classes are loaded and code is compiled by then.
+ * A simulated leadership with its own files and without Raft. Writes are applied immediately and are not durable. A
+ * follower uses it to warm up the leader's code paths, so that classes are loaded and code is compiled before it
+ * becomes the leader.
  */
 public final class RehearsalLeadership implements AutoCloseable {
     private static final long TERM = 1;
@@ -32,7 +33,11 @@ public final class RehearsalLeadership implements AutoCloseable {
     private final Leadership leadership;
     private long index;
 
-    /** @param directory empty or not there yet */
+    /**
+     * Creates the simulated leadership.
+     *
+     * @param directory the scratch directory; must be empty or absent
+     */
     public RehearsalLeadership(Path directory, InstantSource clock, LongSupplier nanoTicker) throws IOException {
         store = Store.open(new LocalDisk(directory), StoreSettings.DEFAULT);
         store.recover(-1);
@@ -52,7 +57,7 @@ public final class RehearsalLeadership implements AutoCloseable {
         return store;
     }
 
-    /** On the writer's one thread. */
+    /** Applies an entry. Runs on the writer's single submitting thread. */
     private CompletableFuture<Outcome> apply(ByteBuffer entry) {
         var result = store.apply(new LogPosition(TERM, ++index), Entry.decode(entry));
         return CompletableFuture.completedFuture(result == ApplyResult.APPLIED ? Outcome.APPLIED : Outcome.DROPPED);

@@ -6,7 +6,7 @@ import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Has a leader step down as soon as damage of this node's files becomes known while it serves. */
+/** Makes the leader step down as soon as its files are found to be damaged while it is serving. */
 public final class UnsoundLeader {
     private static final Logger LOG = LoggerFactory.getLogger(UnsoundLeader.class);
 
@@ -21,7 +21,10 @@ public final class UnsoundLeader {
         this.damaged = damaged;
     }
 
-    /** To be called now and then, on one thread; resigns once in a term. */
+    /**
+     * Steps down if the files are damaged, at most once per term. Must be called periodically, always from the same
+     * thread.
+     */
     public void check() {
         var leadership = leaderRole.leadership();
         if (leadership.isEmpty() || leadership.get().term() == resignedTerm || !damaged.getAsBoolean()) {

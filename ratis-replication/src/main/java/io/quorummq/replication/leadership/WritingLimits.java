@@ -3,7 +3,10 @@ package io.quorummq.replication.leadership;
 
 import java.util.concurrent.TimeUnit;
 
-/** How much a writer gathers, keeps in flight, lets wait, and how long it waits. */
+/**
+ * The limits of a log writer: the size of its batches, the number of entries in flight, the size of its backlog, and
+ * its timeouts.
+ */
 public record WritingLimits(
         int entryBytesFull,
         int operationBytesMax,
@@ -11,7 +14,7 @@ public record WritingLimits(
         long waitingBytesMax,
         long roomWaitNanosMax,
         long replyWaitNanosMax) {
-    /** For a healthy machine and a local network. */
+    /** The defaults, which suit a healthy machine on a local network. */
     public static final WritingLimits DEFAULT = new WritingLimits(
             256 << 10, 1 << 20, 4, 64L << 20, TimeUnit.SECONDS.toNanos(10), TimeUnit.SECONDS.toNanos(20));
 
@@ -26,7 +29,7 @@ public record WritingLimits(
         }
     }
 
-    /** With another bound of what may wait. */
+    /** Returns a copy with the given limit on waiting bytes. */
     public WritingLimits withWaitingBytesMax(long bytes) {
         return new WritingLimits(
                 entryBytesFull, operationBytesMax, entriesInFlightMax, bytes, roomWaitNanosMax, replyWaitNanosMax);

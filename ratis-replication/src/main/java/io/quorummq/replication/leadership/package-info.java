@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** One node's leadership: how it begins and ends, and the one fenced way to write that ends with it. */
+/** Manages a node's leadership: how it starts and ends, and the single log writer that is fenced when it ends. */
 @NullMarked
 package io.quorummq.replication.leadership;
 

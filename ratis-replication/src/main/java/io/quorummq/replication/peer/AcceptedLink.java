@@ -16,10 +16,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The answering end of one of the {@link Links}. */
-@SuppressWarnings("FutureReturnValueIgnored") // whatever fails closes the connection, which the caller notices
+/** The server end of a connection of {@link Links}. It decodes request frames and writes the responses. */
+@SuppressWarnings("FutureReturnValueIgnored") // Any failure closes the connection, which the client notices.
 final class AcceptedLink extends ByteToMessageDecoder {
-    /** More than lies between two heartbeats with the longest election timeout. */
+    /** The read timeout. It exceeds the interval between two heartbeats at the longest election timeout. */
     static final int SILENCE_SECONDS_MAX = 120;
 
     private static final Logger LOG = LoggerFactory.getLogger(AcceptedLink.class);
@@ -33,7 +33,10 @@ final class AcceptedLink extends ByteToMessageDecoder {
         this.service = service;
     }
 
-    /** Straight into the array that the log keeps: Netty's own decoder of frames would copy each twice. */
+    /**
+     * Reads a frame directly into the array that the Raft log retains. Netty's own frame decoder would copy each frame
+     * twice.
+     */
     @Override
     protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) throws IOException {
         if (frame == null) {

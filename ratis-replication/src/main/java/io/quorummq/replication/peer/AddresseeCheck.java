@@ -19,8 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Turns away what Raft says to another member. Ratis looks at the group only: a node that came back under a new uuid would take
- * entries meant for its lost predecessor at the same address, and its answers would count as the predecessor's votes.
+ * Rejects Raft messages that are addressed to another member. Ratis checks only the group. A node that returned under a
+ * new UUID would otherwise accept entries meant for its lost predecessor at the same endpoint, and its responses would
+ * count as the predecessor's votes.
  */
 final class AddresseeCheck implements ServerInterceptor {
     private static final Logger LOG = LoggerFactory.getLogger(AddresseeCheck.class);
@@ -64,7 +65,7 @@ final class AddresseeCheck implements ServerInterceptor {
         };
     }
 
-    /** Who speaks to whom, in each kind of message between Raft's servers. */
+    /** Returns the header with the sender and the recipient, for each type of message between Raft servers. */
     private static Optional<RaftRpcRequestProto> rpc(Object message) {
         if (message instanceof AppendEntriesRequestProto append) {
             return Optional.of(append.getServerRequest());

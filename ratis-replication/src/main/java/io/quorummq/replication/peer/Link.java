@@ -20,7 +20,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The caller's end of one of the {@link Links}: one thread at a time sends, one receives, any closes. */
+/**
+ * The client end of a connection of {@link Links}. One thread at a time may send, one may receive, and any thread may
+ * close it.
+ */
 public final class Link implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Link.class);
     private static final int CONNECT_MILLIS_MAX = 10_000;
@@ -39,10 +42,11 @@ public final class Link implements AutoCloseable {
     }
 
     /**
-     * Returns when frames can be sent.
+     * Connects, and blocks until frames can be sent.
      *
-     * @param silenceMax after which {@link #receive} fails
-     * @throws IOException also if the other node is of a version that knows no links
+     * @param silenceMax the read timeout, after which {@link #receive} fails
+     * @throws IOException if connecting fails, including when the other node runs a version that does not support
+     *     links
      */
     public void connect(Duration silenceMax) throws IOException {
         socket.setTcpNoDelay(true);
@@ -67,16 +71,19 @@ public final class Link implements AutoCloseable {
         return secure;
     }
 
-    /** Whether so many bytes are sent without waiting for the other node, if that has read all before them. */
+    /**
+     * Returns whether this many bytes can be sent without blocking, provided that the other node has read everything
+     * before them.
+     */
     public boolean buffers(int bytes) throws IOException {
         if (bytes > bufferedBytesMax) {
-            // it grows with use; the other half is for the system's bookkeeping, and for TLS
+            // The send buffer grows with use. The other half is left for the operating system's overhead and for TLS.
             bufferedBytesMax = socket.getSendBufferSize() / 2;
         }
         return bytes <= bufferedBytesMax;
     }
 
-    /** Waits while the other node does not read, until this link is closed. */
+    /** Sends a message. Blocks while the other node is not reading, until this link is closed. */
     public void send(MessageLite message) throws IOException {
         var size = message.getSerializedSize();
         if (frame.length < Integer.BYTES + size) {
@@ -105,7 +112,7 @@ public final class Link implements AutoCloseable {
         return socket.isClosed();
     }
 
-    /** Without TLS' farewell, which could wait for the other node. */
+    /** Closes the socket without the TLS close handshake, which could block on the other node. */
     @Override
     public void close() {
         try {

@@ -17,7 +17,9 @@ import org.apache.ratis.thirdparty.io.netty.handler.timeout.ReadTimeoutHandler;
 import org.apache.ratis.thirdparty.io.netty.util.AsciiString;
 import org.jspecify.annotations.Nullable;
 
-/** Tells {@link Links} from the connections of gRPC by their first bytes, and takes them out of its hands. */
+/**
+ * Distinguishes connections of {@link Links} from gRPC connections by their first bytes, and takes them over from gRPC.
+ */
 final class LinkAcceptor implements ProtocolNegotiator {
     private final @Nullable SslContext tls;
     private final Links.Service service;
@@ -76,10 +78,10 @@ final class LinkAcceptor implements ProtocolNegotiator {
             context.pipeline().remove(this);
         }
 
-        @SuppressWarnings("FutureReturnValueIgnored") // a caller that is not greeted goes
+        @SuppressWarnings("FutureReturnValueIgnored") // A client that does not receive the greeting disconnects.
         private void accept(ChannelHandlerContext context) {
             var pipeline = context.pipeline();
-            // gRPC's, which would end the link for not having become HTTP/2 in time
+            // Remove gRPC's handler, which would close the link for not completing an HTTP/2 handshake in time.
             pipeline.removeLast();
             context.writeAndFlush(Unpooled.copyLong(Links.GREETING));
             if (tls != null) {

@@ -14,12 +14,15 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connections on the port between nodes that carry frames instead of gRPC, for what is sent thousands of times a second. The caller
- * begins with {@link #GREETING} and gets it back; then comes TLS where the nodes speak it, then frames: a length of four bytes and a
- * protobuf message.
+ * Provides links: connections on the peer port that carry plain frames instead of gRPC, for messages that are sent
+ * thousands of times a second. The client sends {@link #GREETING} and the server echoes it. The TLS handshake follows
+ * if TLS is enabled, and then the frames, each a four-byte length and a protobuf message.
  */
 public final class Links {
-    /** Neither HTTP/2 nor TLS begins with its first byte; the last is the number of this format. */
+    /**
+     * The first bytes on a link. Neither HTTP/2 nor TLS starts with the same first byte, and the last byte is the
+     * format version.
+     */
     static final long GREETING =
             ByteBuffer.wrap("QMQLINK1".getBytes(StandardCharsets.US_ASCII)).getLong();
 
@@ -31,18 +34,25 @@ public final class Links {
         throw new IOException("this node does not serve replication links yet");
     };
 
-    /** Is handed the frames of a link in their order, and answers them in any. A failure ends the link. */
+    /**
+     * Handles the frames of a link. Frames are passed in order, and may be responded to in any order. A failure closes
+     * the link.
+     */
     public interface Service {
         CompletableFuture<? extends MessageLite> answer(byte[] frame) throws IOException;
     }
 
-    /** @param tls null: connections in the clear */
+    /**
+     * Creates the transport.
+     *
+     * @param tls the TLS configuration, or null for unencrypted connections
+     */
     Links(@Nullable GrpcTlsConfig tls) {
         forServer = tls == null ? null : GrpcUtil.buildSslContextForServer(tls);
         forClient = tls == null ? null : GrpcUtil.buildSslContextForClient(tls);
     }
 
-    /** Those of the server that has these parameters. */
+    /** Returns the instance that belongs to the Raft server with these parameters. */
     public static Links of(Parameters parameters) {
         return parameters.getNonNull(Links.class.getName(), Links.class);
     }
@@ -51,7 +61,7 @@ public final class Links {
         service = now;
     }
 
-    /** A link that is not connected yet. */
+    /** Returns a new link that is not yet connected. */
     public Link to(NodeAddress address) {
         return new Link(
                 address,

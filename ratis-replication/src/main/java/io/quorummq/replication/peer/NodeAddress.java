@@ -1,9 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.peer;
 
-/** Where a node listens for the others: a host name or address, IPv6 without brackets, and a port from 1 to 65535. */
+/**
+ * The endpoint on which a node listens for other nodes: a host name or IP address, without brackets for IPv6, and a
+ * port from 1 to 65535.
+ */
 public record NodeAddress(String host, int port) {
-    /** The port between nodes where none is named. */
+    /** The default peer port. */
     public static final int USUAL_PORT = 7400;
 
     public NodeAddress {
@@ -15,7 +18,7 @@ public record NodeAddress(String host, int port) {
         }
     }
 
-    /** Reads {@code host}, {@code host:port}, {@code [ipv6]} or {@code [ipv6]:port}. */
+    /** Parses {@code host}, {@code host:port}, {@code [ipv6]} or {@code [ipv6]:port}. */
     public static NodeAddress of(String text) {
         var bracket = text.indexOf(']');
         var colon = text.indexOf(':', Math.max(0, bracket));

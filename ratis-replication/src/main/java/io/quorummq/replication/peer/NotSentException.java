@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.peer;
 
-/** The call did not leave this process: the other node was not reached, so certainly did nothing. */
+/**
+ * Thrown when a call never left this process. The other node was not reached, so it certainly did not execute the call.
+ */
 public final class NotSentException extends Exception {
     private static final long serialVersionUID = 1;
 

@@ -32,13 +32,16 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Calls other nodes over connections that are kept, one for each address, apart from those of Raft. */
+/** Calls other nodes over persistent gRPC connections, one per endpoint and separate from Raft's connections. */
 public final class PeerCalls implements Peers, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PeerCalls.class);
 
     private static final int CONNECT_MILLIS_MAX = 2_000;
 
-    /** How soon a node that lost its power is noticed while a call waits; gRPC allows nothing shorter. */
+    /**
+     * Determines how soon a node that lost power is detected while a call is waiting. gRPC does not allow a shorter
+     * interval.
+     */
     private static final long KEEP_ALIVE_SECONDS = 10;
 
     private static final long KEEP_ALIVE_ANSWER_SECONDS_MAX = 5;
@@ -50,14 +53,16 @@ public final class PeerCalls implements Peers, AutoCloseable {
     private final Executor executor;
     private final Map<NodeAddress, ManagedChannel> channels = new ConcurrentHashMap<>();
     private final Map<NodeAddress, String> refusedConnections = new ConcurrentHashMap<>();
-    /** Null where gRPC's threads are used. */
+    /** A dedicated event loop, or null if gRPC's shared threads are used. */
     private final @Nullable EventLoopGroup ownThread;
 
     private boolean closed;
 
     /**
-     * @param tls null: connections in the clear
-     * @param executor where futures complete
+     * Creates a client.
+     *
+     * @param tls the TLS files, or null for unencrypted connections
+     * @param executor the executor on which futures are completed
      */
     public PeerCalls(UUID cluster, @Nullable TlsFiles tls, Executor executor) {
         this(cluster, tls, executor, null);
@@ -70,7 +75,10 @@ public final class PeerCalls implements Peers, AutoCloseable {
         this.executor = executor;
     }
 
-    /** With a thread that ends when they are closed: gRPC's linger, and a process that exits waits 300 ms for them. */
+    /**
+     * Returns a client for command-line tools, with its own thread that ends on close. gRPC's shared threads linger,
+     * and an exiting process waits 300 ms for them.
+     */
     public static PeerCalls ofCommand(UUID cluster, @Nullable TlsFiles tls) {
         return new PeerCalls(cluster, tls, Runnable::run, new NioEventLoopGroup(1));
     }
@@ -124,9 +132,9 @@ public final class PeerCalls implements Peers, AutoCloseable {
                 .flowControlWindow(FLOW_CONTROL_BYTES)
                 .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
                 .keepAliveTimeout(KEEP_ALIVE_ANSWER_SECONDS_MAX, TimeUnit.SECONDS)
-                // otherwise gRPC itself sends a call a second time when it believes that the first was not looked at
+                // Otherwise gRPC resends a call by itself when it believes that the first attempt was not processed.
                 .disableRetry()
-                // a proxy of the environment is none of a cluster's
+                // A proxy that is configured in the environment does not apply to cluster traffic.
                 .proxyDetector(address -> null);
         if (ownThread != null) {
             builder.eventLoopGroup(ownThread).channelType(NioSocketChannel.class);
@@ -141,7 +149,10 @@ public final class PeerCalls implements Peers, AutoCloseable {
         return channel;
     }
 
-    /** The next call connects at once instead of waiting out gRPC's pause, which grows to two minutes. */
+    /**
+     * Discards the channel, so that the next call connects immediately instead of waiting for gRPC's backoff, which
+     * grows to two minutes.
+     */
     private synchronized void drop(NodeAddress node, ManagedChannel channel) {
         if (channels.remove(node, channel)) {
             channel.shutdown();
@@ -182,7 +193,10 @@ public final class PeerCalls implements Peers, AutoCloseable {
         }
     }
 
-    /** Whether a call has got as far as a connection: from there on nobody knows what the other node saw of it. */
+    /**
+     * Records whether a call has reached a connection. From that point on, it is unknown how much of the call the other
+     * node has seen.
+     */
     private static final class Sent extends ClientStreamTracer.Factory {
         private volatile boolean maybe;
 
@@ -197,7 +211,7 @@ public final class PeerCalls implements Peers, AutoCloseable {
         }
     }
 
-    /** The end of one call, turned into what the contract of {@link Peers} says. */
+    /** Translates the completion of one gRPC call into the result or exception that {@link Peers} specifies. */
     private final class Outgoing extends ClientCall.Listener<byte[]> {
         private final CompletableFuture<byte[]> answer = new CompletableFuture<>();
         private final NodeAddress node;
@@ -218,7 +232,10 @@ public final class PeerCalls implements Peers, AutoCloseable {
             reply = message;
         }
 
-        /** Hands the thread of the connection back at once: only here, since gRPC itself would hand on each part of an answer. */
+        /**
+         * Moves the completion off the connection's thread immediately. The handoff happens only here, because gRPC
+         * itself would hand off every part of a response.
+         */
         @Override
         public void onClose(Status status, Metadata trailers) {
             try {
@@ -263,7 +280,7 @@ public final class PeerCalls implements Peers, AutoCloseable {
         }
     }
 
-    /** Why there is no connection, in words. */
+    /** Classifies and describes connection failures. */
     private static final class Unreached {
         private Unreached() {}
 
@@ -289,7 +306,10 @@ public final class PeerCalls implements Peers, AutoCloseable {
             return status.getCode() != Status.Code.UNAVAILABLE;
         }
 
-        /** A connection that was refused for what we are, not because nobody listens. */
+        /**
+         * Returns the reason if the connection failed in the TLS handshake, as opposed to nothing listening on the
+         * port.
+         */
         static Optional<String> isRefusal(Status status) {
             for (var cause = status.getCause(); cause != null; cause = cause.getCause()) {
                 if (cause instanceof SSLException) {

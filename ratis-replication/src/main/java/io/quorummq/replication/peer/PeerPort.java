@@ -10,19 +10,23 @@ import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one port between nodes: the services on it and its TLS, for Raft's server while it runs and for a {@link StandalonePort}
- * while it does not.
+ * The single port for traffic between nodes, with its services and TLS settings. The Raft server listens on it while it
+ * is running, and a {@link StandalonePort} does otherwise.
  *
- * @param tls null: connections in the clear
+ * @param tls the TLS files, or null for unencrypted connections
  */
 public record PeerPort(PeerServices services, @Nullable TlsFiles tls) {
-    /** Below the callers' {@link PeerCalls}, else gRPC would take their keep-alives for an attack. */
+    /**
+     * The shortest permitted keep-alive interval. It must be below the one that {@link PeerCalls} uses, or gRPC would
+     * treat those keep-alives as an attack.
+     */
     private static final long KEEP_ALIVE_SECONDS_MIN = 5;
 
     /**
-     * What makes Raft's server listen with our services and TLS, and hear only what is meant for this member. Reads the TLS files.
+     * Returns the parameters that make the Raft server listen with our services and TLS, and accept only messages
+     * addressed to this member. Reads the TLS files.
      *
-     * @throws IOException a TLS file that cannot be read, named
+     * @throws IOException if a TLS file cannot be read; the message names the file
      */
     public Parameters raftParameters(UUID self) throws IOException {
         var parameters = new Parameters();
@@ -44,7 +48,10 @@ public record PeerPort(PeerServices services, @Nullable TlsFiles tls) {
         return parameters;
     }
 
-    /** Listens with the services alone, while Raft's server does not; to be closed before that opens. */
+    /**
+     * Listens with only the peer services while the Raft server is not running. The result must be closed before the
+     * Raft server opens.
+     */
     public StandalonePort listen(NodeAddress address) throws IOException {
         return new StandalonePort(this, address);
     }

@@ -10,9 +10,15 @@ import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
 
-/** A call between nodes as it is on the wire: one unary method, bytes both ways, cluster and service in the headers. */
+/**
+ * Defines the wire format of calls between nodes: a single unary gRPC method with bytes in both directions, and the
+ * cluster and service in the headers.
+ */
 final class PeerProtocol {
-    /** The largest request and the largest answer: 16 bodies of 1 MB in one answer, each byte escaped in JSON, come near it. */
+    /**
+     * The maximum size of a request or a response. A response with 16 bodies of 1 MB each, with every byte escaped in
+     * JSON, comes close to it.
+     */
     static final int MESSAGE_BYTES_MAX = 112 << 20;
 
     static final String SERVICE = "io.quorummq.Peer";
@@ -27,11 +33,14 @@ final class PeerProtocol {
             .setResponseMarshaller(new Bytes())
             .build();
 
-    /** The reason of a refusal; a status alone could also be gRPC's own, after the service did something. */
+    /**
+     * The trailer that holds the reason for a rejection. A status code alone is not enough, because gRPC could also
+     * produce it after the service has done some work.
+     */
     private static final Metadata.Key<byte[]> REFUSAL =
             Metadata.Key.of("quorummq-refusal-bin", Metadata.BINARY_BYTE_MARSHALLER);
 
-    /** Headers of more than 8 KB are refused by the other side. */
+    /** The receiving side rejects headers larger than 8 KB. */
     private static final int REASON_CHARACTERS_MAX = 1_000;
 
     private PeerProtocol() {}
@@ -55,7 +64,10 @@ final class PeerProtocol {
         return reason == null ? "" : new String(reason, StandardCharsets.UTF_8);
     }
 
-    /** The message is the array; Ratis' own server would take messages of 64 MB, so the limit is kept here. */
+    /**
+     * Marshals a message as a plain byte array. The size limit is enforced here, because Ratis' own server would accept
+     * messages of 64 MB.
+     */
     private static final class Bytes implements MethodDescriptor.Marshaller<byte[]> {
         @Override
         public InputStream stream(byte[] value) {

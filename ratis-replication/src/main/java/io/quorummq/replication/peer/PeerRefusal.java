@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.peer;
 
-/** The node that was called did nothing, and says why in one line. */
+/**
+ * Thrown when the called node rejected a call without executing any of it. The message gives the reason in one line.
+ */
 public final class PeerRefusal extends Exception {
     private static final long serialVersionUID = 1;
 

@@ -3,14 +3,18 @@ package io.quorummq.replication.peer;
 
 import java.util.concurrent.CompletableFuture;
 
-/** Something this node does for other nodes and for the commands of its cluster, found by its name on the port between nodes. */
+/**
+ * A service that this node offers to other nodes and to the cluster's command-line tools. It is addressed by name on
+ * the peer port.
+ */
 public interface PeerService {
-    /** Lower-case letters, digits and '-'. */
+    /** Returns the service name, which consists of lower-case letters, digits and '-'. */
     String name();
 
     /**
-     * Does it without blocking. A future that fails with {@link PeerRefusal} tells the caller that nothing was done; after any
-     * other failure the caller cannot know. The future is cancelled when the caller has gone away.
+     * Executes a call without blocking. If the future fails with {@link PeerRefusal}, the caller knows that nothing was
+     * executed; after any other failure, the outcome is unknown to the caller. The future is canceled when the caller
+     * disconnects.
      */
     CompletableFuture<byte[]> call(byte[] request);
 }

@@ -18,11 +18,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What this node does for the others of its cluster: finds the service of each call and runs it, refusing callers of other clusters. */
+/** Dispatches calls from other nodes to the registered peer services, and rejects callers from other clusters. */
 public final class PeerServices {
     private static final Logger LOG = LoggerFactory.getLogger(PeerServices.class);
 
-    /** Calls under way at once; a waiting one holds its request, no thread. */
+    /** The maximum number of concurrent calls. A waiting call holds its request in memory, but no thread. */
     private static final int CALLS_MAX = 10_000;
 
     private static final int SHOWN = 8;
@@ -32,13 +32,17 @@ public final class PeerServices {
     private final Map<String, PeerService> services = new ConcurrentHashMap<>();
     private final AtomicInteger calls = new AtomicInteger();
 
-    /** @param executor where the services are called */
+    /**
+     * Creates an empty registry.
+     *
+     * @param executor the executor on which the services are called
+     */
     public PeerServices(UUID cluster, Executor executor) {
         this.cluster = cluster;
         this.executor = executor;
     }
 
-    /** From now on the service can be called. */
+    /** Registers a service, which can be called from now on. */
     public PeerServices add(PeerService service) {
         if (!service.name().matches("[0-9a-z-]{1,64}")) {
             throw new IllegalArgumentException("invalid service name '" + service.name()
@@ -61,14 +65,14 @@ public final class PeerServices {
     }
 
     private ServerCall.Listener<byte[]> begin(ServerCall<byte[], byte[]> call, Metadata headers) {
-        // one request; asking for two lets gRPC notice a second one
+        // Only one request is expected. Asking for two lets gRPC detect a second one.
         call.request(2);
         return new Incoming(call, headers.get(PeerProtocol.CLUSTER), headers.get(PeerProtocol.CALLED));
     }
 
     private CompletableFuture<byte[]> run(@Nullable String caller, @Nullable String name, byte[] request) {
         if (!cluster.toString().equals(caller)) {
-            // not the whole id: where nodes do not speak TLS, whoever knows it may call
+            // Do not reveal the whole ID: without TLS, anyone who knows it can make calls.
             return CompletableFuture.failedFuture(new PeerRefusal(
                     "this node belongs to cluster " + cluster.toString().substring(0, SHOWN) + "…" + ", the caller to "
                             + (caller == null ? "none" : caller)));
@@ -84,7 +88,10 @@ public final class PeerServices {
         }
     }
 
-    /** One call; gRPC calls its methods one after another, on a thread that must not wait; the service's answer may come on any thread. */
+    /**
+     * Handles one incoming call. gRPC invokes its methods sequentially on a thread that must not block. The service's
+     * response may arrive on any thread.
+     */
     private final class Incoming extends ServerCall.Listener<byte[]> {
         private final ServerCall<byte[], byte[]> call;
         private final @Nullable String caller;
@@ -162,7 +169,7 @@ public final class PeerServices {
                     call.close(Status.OK, new Metadata());
                 }
             } catch (RuntimeException e) {
-                // the connection may break at any of these steps; the caller hears of it from gRPC
+                // The connection may break at any of these steps. gRPC reports that to the caller.
                 LOG.debug("Failed to send a response of service {}", name, e);
             }
         }
@@ -193,7 +200,7 @@ public final class PeerServices {
             }
         }
 
-        /** What a service does then may take long. */
+        /** Cancels the future on the executor, because the service's cancellation handling may be slow. */
         private void cancel(CompletableFuture<byte[]> future) {
             try {
                 executor.execute(() -> future.cancel(true));

@@ -7,10 +7,12 @@ import java.util.concurrent.CompletableFuture;
 /** Calls services of other nodes of the cluster. */
 public interface Peers {
     /**
-     * Calls a service of the node at an address; never sends twice. Cancelling the future tells the other node.
+     * Calls a service on the node at the given endpoint. The request is never sent twice. Canceling the future notifies
+     * the other node.
      *
-     * <p>Fails with {@link NotSentException} when the node was not reached, with {@link PeerRefusal} when it refused and did
-     * nothing; after any other failure, the time limit included, it may have done what was asked.
+     * <p>The future fails with {@link NotSentException} if the node was not reached, and with {@link PeerRefusal} if
+     * the node rejected the call without executing it. After any other failure, including a timeout, the node may have
+     * executed the call.
      */
     CompletableFuture<byte[]> call(NodeAddress node, String service, byte[] request, Duration limit);
 }

@@ -11,14 +11,21 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Checks certificates as the JDK does, and says in the log whose was refused, and why: gRPC keeps that to itself. */
+/**
+ * A trust manager that delegates to the JDK and logs which certificate was rejected and why, because gRPC does not
+ * report that.
+ */
 final class RefusalsTold extends X509ExtendedTrustManager {
     private static final Logger LOG = LoggerFactory.getLogger(RefusalsTold.class);
 
     private final Supplier<X509ExtendedTrustManager> jdk;
     private volatile String lastTold = "";
 
-    /** @param jdk asked anew for each check */
+    /**
+     * Creates the trust manager.
+     *
+     * @param jdk supplies the delegate; called again for every check
+     */
     RefusalsTold(Supplier<X509ExtendedTrustManager> jdk) {
         this.jdk = jdk;
     }
@@ -37,7 +44,7 @@ final class RefusalsTold extends X509ExtendedTrustManager {
                             ? "none"
                             : chain[0].getSubjectX500Principal().getName()) + ": "
                     + e.getMessage();
-            // a node that is not let in tries again several times a second
+            // A rejected node retries several times a second, so repeated lines are not logged.
             if (!line.equals(lastTold)) {
                 lastTold = line;
                 LOG.warn("Rejected a connection between nodes because of its {}", line);

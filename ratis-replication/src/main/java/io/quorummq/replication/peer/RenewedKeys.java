@@ -10,13 +10,21 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
-/** Shows the certificate that the node has now: the connection that is being made keeps the one that it began with. */
+/**
+ * A key manager that presents the node's current certificate. A handshake that is in progress during a renewal keeps
+ * the certificate with which it started.
+ */
 final class RenewedKeys extends X509ExtendedKeyManager {
     private final Supplier<X509ExtendedKeyManager> now;
     private volatile X509ExtendedKeyManager last;
     private volatile X509ExtendedKeyManager current;
 
-    /** @param now gives another manager, whose aliases are others too, when there is another certificate */
+    /**
+     * Creates the key manager.
+     *
+     * @param now supplies the current delegate; after a renewal it returns a different manager with different
+     *     aliases
+     */
     RenewedKeys(Supplier<X509ExtendedKeyManager> now) {
         this.now = now;
         this.current = now.get();

@@ -11,7 +11,10 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The node's TLS files as they are now: renewed ones are in force for the next connection, without a restart. */
+/**
+ * Reloads the node's TLS files when they change, so that renewed certificates apply to the next connection without a
+ * restart.
+ */
 final class RenewedTls {
     private static final Logger LOG = LoggerFactory.getLogger(RenewedTls.class);
     private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -22,7 +25,7 @@ final class RenewedTls {
     private List<FileTime> read;
     private long lookedAt;
 
-    /** Reads the files; later what cannot be read leaves the last that could in force. */
+    /** Reads the files. If a later reload fails, the last valid files stay in effect. */
     RenewedTls(TlsFiles files, LongSupplier nanoTime) throws IOException {
         this.files = files;
         this.nanoTime = nanoTime;
@@ -50,7 +53,7 @@ final class RenewedTls {
             read = times;
             LOG.info("Reloaded the TLS files in {}; they are valid until {}", files.directory(), identity.validUntil());
         } catch (IOException e) {
-            // they are replaced one after the other
+            // The files are replaced one at a time, so they may be inconsistent for a moment.
             LOG.warn(
                     "The TLS files in {} have changed but cannot be loaded yet; keeping the previous ones: {}",
                     files.directory(),

@@ -10,7 +10,7 @@ import org.apache.ratis.thirdparty.io.netty.channel.ChannelOption;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The port between nodes without Raft: before a group is formed, and while a node has closed its part in it. */
+/** Serves the peer port without Raft, before a group is formed and while this node's Raft group is closed. */
 public final class StandalonePort implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StandalonePort.class);
     private static final long CLOSE_SECONDS_MAX = 5;
@@ -36,7 +36,7 @@ public final class StandalonePort implements AutoCloseable {
         }
     }
 
-    /** Breaks off the calls under way, and returns when the port is free. */
+    /** Aborts the calls in progress, and blocks until the port is released. */
     @Override
     public void close() throws IOException {
         server.shutdownNow();

@@ -11,10 +11,10 @@ import org.apache.ratis.thirdparty.io.grpc.ServerCallExecutorSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets a node take entries of the log, and calls of {@link PeerServices}, on the thread that reads them from the network: both are only
- * put into a queue there, and handing them to another thread would cost more than that. Entries may wait for a disk all the same, when
- * that queue is full or a term begins; those that follow then leave the network's thread alone for a while. All other calls between
- * nodes keep threads of their own.
+ * Selects the executor for incoming gRPC calls, so that Raft log entries and calls to {@link PeerServices} are accepted
+ * on the network thread that reads them. Both are only enqueued there, which is cheaper than a handoff to another
+ * thread. Entries may still have to wait for the disk when that queue is full or a term begins; the following entries
+ * are then handled off the network thread for a while. All other calls between nodes run on separate threads.
  */
 final class TakenAtOnce implements ServerCallExecutorSupplier {
     private static final String APPEND =

@@ -33,26 +33,35 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
 
 /**
- * A node's certificate, its key, and the authority that all nodes of the cluster trust, as PEM files of one directory. When they are
- * replaced, the next connection is made with the new ones.
+ * A node's certificate, its private key, and the certificate authority that all nodes of the cluster trust, as PEM
+ * files in one directory. When the files are replaced, the next connection uses the new ones.
  */
 public record TlsFiles(Path directory) {
-    /** The certificates of the authorities; several while one replaces the other. */
+    /** The file with the CA certificates. It holds several while one CA is being replaced by another. */
     public static final String AUTHORITY = "ca.crt";
 
-    /** The node's certificate, with the host of its address among the subject's alternative names. */
+    /**
+     * The file with the node's certificate, whose subject alternative names must include the host of the node's
+     * endpoint.
+     */
     public static final String CERTIFICATE = "node.crt";
 
-    /** The node's key: PKCS#8, not encrypted. */
+    /** The file with the node's private key, in unencrypted PKCS#8. */
     public static final String KEY = "node.key";
 
-    /** By the kind of key; others are not tried before they are used. */
+    /**
+     * The signature algorithm used to test a key against its certificate, by key type. Keys of other types are not
+     * tested before use.
+     */
     private static final Map<String, String> SIGNATURES = Map.of("EC", "SHA256withECDSA", "RSA", "SHA256withRSA");
 
     private static final Pattern KEY_PEM =
             Pattern.compile("-----BEGIN PRIVATE KEY-----([A-Za-z0-9+/=\\s]+)-----END PRIVATE KEY-----");
 
-    /** The files of a directory, if the node has a certificate there: then TLS is in force, and the others must be there too. */
+    /**
+     * Returns the TLS files in a directory if it contains a node certificate. In that case TLS is enabled, and the
+     * other files must exist too.
+     */
     public static Optional<TlsFiles> in(Path directory) throws IOException {
         if (!Files.exists(directory.resolve(CERTIFICATE))) {
             return Optional.empty();
@@ -66,7 +75,9 @@ public record TlsFiles(Path directory) {
         return Optional.of(new TlsFiles(directory));
     }
 
-    /** Both sides show their certificates, and the JDK's TLS alone is used: it runs on every platform. */
+    /**
+     * Returns a configuration for mutual TLS. Only the JDK's TLS provider is used, because it runs on every platform.
+     */
     GrpcTlsConfig config() throws IOException {
         var files = new RenewedTls(this, System::nanoTime);
         return GrpcTlsConfig.newBuilder()
@@ -86,12 +97,12 @@ public record TlsFiles(Path directory) {
         return GrpcUtil.buildSslContextForClient(config());
     }
 
-    /** When a node with these files is not let in any more. */
+    /** Returns the time after which other nodes reject a node that uses these files. */
     public Instant validUntil() throws IOException {
         return read().validUntil();
     }
 
-    /** What the files say now; refuses a key that is not that of the certificate. */
+    /** Reads the current files. Throws if the key does not match the certificate. */
     TlsIdentity read() throws IOException {
         var chain = certificates(CERTIFICATE);
         var authorities = certificates(AUTHORITY);
@@ -103,7 +114,8 @@ public record TlsFiles(Path directory) {
             var key = key(chain[0]);
             requirePair(key, chain[0]);
             var store = emptyStore();
-            // an alias of its own, by which a connection under way finds the key it began with
+            // Use a separate alias for each certificate, so that a handshake in progress finds the key with which it
+            // started.
             store.setKeyEntry("node-" + chain[0].getSerialNumber(), key, new char[0], chain);
             var managers = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
             managers.init(store, new char[0]);
@@ -146,7 +158,10 @@ public record TlsFiles(Path directory) {
         }
     }
 
-    /** It never leaves the memory: one of another kind would encrypt the key, which takes longer than all else here. */
+    /**
+     * Returns an empty JKS key store, which never leaves memory. Other store types would encrypt the key, which takes
+     * longer than everything else in this class.
+     */
     private static KeyStore emptyStore() throws GeneralSecurityException, IOException {
         var store = KeyStore.getInstance("JKS");
         store.load(null, null);
@@ -168,7 +183,7 @@ public record TlsFiles(Path directory) {
         }
     }
 
-    /** A certificate may also be binary, which is no text. */
+    /** Normalizes the text encoding of a certificate file. A binary certificate is returned unchanged. */
     private static byte[] plain(byte[] certificates) {
         try {
             return TextFile.decode(certificates).getBytes(UTF_8);

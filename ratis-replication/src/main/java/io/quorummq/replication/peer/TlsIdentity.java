@@ -9,10 +9,10 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * What a node's TLS files said when they were read.
+ * The contents of a node's TLS files at the time they were read.
  *
- * @param key shows the node's certificate
- * @param trust knows those of the others
+ * @param key presents this node's certificate
+ * @param trust validates the certificates of other nodes
  */
 record TlsIdentity(
         X509ExtendedKeyManager key,
@@ -23,7 +23,7 @@ record TlsIdentity(
         authorities = List.copyOf(authorities);
     }
 
-    /** The end of the node's certificate, or of the last authority if that is sooner. */
+    /** Returns the expiry of the node's certificate, or that of the longest-lived CA certificate if it is earlier. */
     Instant validUntil() {
         var own = certificate.getNotAfter().toInstant();
         var authority = authorities.stream()

@@ -6,11 +6,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Runs tasks on the thread that brings them, until one has kept it: then the following ones run elsewhere for a while. gRPC keeps those
- * of one call in their order wherever they run.
+ * An executor that runs tasks on the calling thread as long as they are fast. After a slow task, the following tasks
+ * run on another executor for a while. gRPC keeps the tasks of one call in order wherever they run.
  */
 final class WhileQuick implements Executor {
-    /** Longer than any queue takes, and shorter than a disk that is in trouble. */
+    /**
+     * The threshold for a slow task. It is longer than any enqueue takes, and shorter than the stall of a failing disk.
+     */
     private static final long QUICK_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(100);
 
     private static final long ELSEWHERE_NANOS = TimeUnit.SECONDS.toNanos(10);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** What the nodes of a cluster tell each other beside Raft, on the same port. */
+/** Implements the communication between cluster nodes other than Raft itself, which shares the same port. */
 @NullMarked
 package io.quorummq.replication.peer;
 

@@ -3,7 +3,10 @@ package io.quorummq.replication.ratis;
 
 import java.io.IOException;
 
-/** Closing took too long and was left to itself: what it held may still be in use, so the process has to end. */
+/**
+ * Thrown when closing timed out and was left running in the background. Its resources may still be in use, so the
+ * process must exit.
+ */
 public final class CloseTimeoutException extends IOException {
     private static final long serialVersionUID = 1;
 

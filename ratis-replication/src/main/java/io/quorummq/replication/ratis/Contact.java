@@ -7,16 +7,18 @@ import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
 import org.apache.ratis.server.RaftServer;
 
 /**
- * When a member last heard what keeps its leader in place.
+ * Describes how long ago a member last had the contact that keeps its leader in office.
  *
- * @param with what it is to the group in this term, and who leads: only silences with the same can be compared
- * @param silence since a follower heard its leader, since a leader was answered by a majority; zero where nobody leads
+ * @param with the member's role in this term and its leader; silences are comparable only if this value is the same
+ * @param silence for a follower, the time since it heard from its leader; for a leader, the time since a majority
+ *     responded; zero if there is no leader
  */
 public record Contact(long term, String with, Duration silence) {
     public static Contact of(RaftServer.Division division) {
         var info = division.getInfo();
         var role = info.getRoleInfoProto();
-        // a new leader is given a silence that it has not seen
+        // Ratis reports a silence for a new leader that began before it took that role, so cap the value at the time in
+        // the role.
         var silence = Math.min(role.getRoleElapsedTimeMs(), silenceMillis(role.getRole(), division));
         return new Contact(
                 info.getCurrentTerm(),
@@ -33,7 +35,7 @@ public record Contact(long term, String with, Duration silence) {
                 .mapToLong(ServerRpcProto::getLastRpcElapsedTimeMs)
                 .sorted()
                 .toArray();
-        // with itself they are a majority
+        // Together with the leader itself, this many followers form a majority.
         var needed = (others.length + 1) / 2;
         return needed == 0 ? 0 : others[needed - 1];
     }

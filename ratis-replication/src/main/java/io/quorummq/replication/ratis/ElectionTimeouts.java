@@ -14,25 +14,30 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How long the members of a group wait for each other before a silent leader is replaced: as configured where all is well. Where machines
- * are so busy that members are slow and not dead, twice as long as the longest silence of late that ended by itself; and where one election
- * follows the other, twice as long after each. A calm minute or two later all is as configured again.
+ * Adaptive election timeouts, which determine how long the members of a group wait before they replace a silent leader.
+ * Normally the configured values apply. If machines are so busy that members are slow but not dead, the timeout is
+ * twice the longest recent silence that ended by itself. If elections keep following each other, it doubles after each
+ * one. After a minute or two of calm, the configured values apply again.
  *
- * <p>Ratis 3.3.0 fixes its timeouts when it makes a division. This takes the place of what it keeps them in.
+ * <p>Ratis 3.3.0 fixes its timeouts when it creates a division. This class replaces the object in which Ratis keeps
+ * them.
  */
 public final class ElectionTimeouts implements DivisionProperties {
     private static final Logger LOG = LoggerFactory.getLogger(ElectionTimeouts.class);
-    /** However busy the machines: clients of a leader that has vanished without a word wait for this, too. */
+    /**
+     * The upper limit for the minimum timeout, however busy the machines are, because clients wait this long too when a
+     * leader disappears silently.
+     */
     private static final long MIN_MILLIS_MAX = 4_000;
 
     private static final long MEMORY_NANOS = TimeUnit.MINUTES.toNanos(1);
-    /** As after some failures in a row. */
+    /** The number of recent elections that is considered normal, as after a few consecutive failures. */
     private static final long USUAL_ELECTIONS_MAX = 4;
-    /** Between two signs of life of this process, see {@link #alive}. */
+    /** The longest normal interval between two liveness reports of this process; see {@link #alive}. */
     private static final long BEAT_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
     private static final long STILL_NANOS_MAX = TimeUnit.HOURS.toNanos(1);
-    /** After a longer standstill the others have elected, however patient they were. */
+    /** After a longer pause of this process, the other members have held an election even at their longest timeout. */
     private static final long GRACE_MILLIS_MAX = 2 * MIN_MILLIS_MAX;
 
     private final String shard;
@@ -44,17 +49,20 @@ public final class ElectionTimeouts implements DivisionProperties {
     private Memory before;
     private Memory now;
     private volatile long minMillis;
-    /** Before the last look: Ratis reads minimum and maximum one after the other, and waits no more where they cross. */
+    /**
+     * The minimum before the last update. Ratis reads the minimum and the maximum separately, and does not wait at all
+     * if they cross.
+     */
     private volatile long minMillisBefore;
 
     private volatile long aliveAt;
     private volatile Standstill standstill;
     private long toldMillis;
 
-    /** Of this process, which has run again since that moment. */
+    /** A pause of this process: its duration and the time at which it ended. */
     private record Standstill(long millis, long endedAt) {}
 
-    /** What happened since a moment, for a while. */
+    /** The observations made during one time window. */
     private static final class Memory {
         final long begun;
         final long firstTerm;
@@ -67,7 +75,12 @@ public final class ElectionTimeouts implements DivisionProperties {
         }
     }
 
-    /** @param division whose lock Ratis holds where it asks whether a leader was answered, and not where it asks how long to sleep */
+    /**
+     * Creates the timeouts.
+     *
+     * @param division the object whose lock Ratis holds when it checks whether a leader has had responses, but not
+     *     when it asks how long to sleep
+     */
     ElectionTimeouts(String shard, DivisionProperties configured, Object division, LongSupplier nanoTicker) {
         this.shard = shard;
         this.configured = configured;
@@ -82,7 +95,7 @@ public final class ElectionTimeouts implements DivisionProperties {
         before = now;
     }
 
-    /** Has a division that is not started yet go by these. */
+    /** Installs adaptive timeouts in a Ratis division that has not been started yet. */
     public static ElectionTimeouts install(String shard, RaftServer.Division division, LongSupplier nanoTicker) {
         var timeouts = new ElectionTimeouts(shard, division.properties(), division, nanoTicker);
         try {
@@ -103,13 +116,16 @@ public final class ElectionTimeouts implements DivisionProperties {
         return timeouts;
     }
 
-    /** Until a member has heard of a leader it goes by timeouts that Ratis reads elsewhere; they differ, being shorter, where it is alone. */
+    /**
+     * Returns whether the first election has its own timeouts. Until a member has heard from a leader, it uses timeouts
+     * that Ratis reads from another place. These differ, and are shorter, if the member is alone.
+     */
     private static boolean hasOwnForFirstElection(RaftServer.Division division) {
         var properties = division.getRaftServer().getProperties();
         return !Rpc.firstElectionTimeoutMin(properties).equals(Rpc.timeoutMin(properties));
     }
 
-    /** To be called several times a second. */
+    /** Updates the timeouts from the latest contact. Must be called several times a second. */
     public synchronized void look(Contact contact) {
         var time = nanoTicker.getAsLong();
         var known = last;
@@ -129,7 +145,10 @@ public final class ElectionTimeouts implements DivisionProperties {
         adapt(contact.term() - before.firstTerm);
     }
 
-    /** Tells that this process runs, and has stood still for so long since it last told. Once is an accident, and says nothing of the machine. */
+    /**
+     * Reports that this process is running, and how long it was paused since the last report. A single pause is treated
+     * as an outlier that says nothing about the machine.
+     */
     synchronized void alive(Duration stoodStill) {
         var millis = stoodStill.toMillis();
         remember(Duration.ofMillis(Math.min(millis, Math.max(now.stillMillis, before.stillMillis))));
@@ -179,8 +198,9 @@ public final class ElectionTimeouts implements DivisionProperties {
     }
 
     /**
-     * A leader that stood still itself cannot tell yet whether the others did not answer. Whoever sleeps for so long looks after nothing
-     * meanwhile: a follower not whether there is a leader, a leader not whether it is alone.
+     * Returns the extra time to allow for this process's own pauses, because a leader that was paused cannot tell yet
+     * whether the others failed to respond. The extra time is not added to sleeps, during which a follower does not
+     * check for a leader and a leader does not check for its majority.
      */
     private long ownMillis() {
         var time = nanoTicker.getAsLong();
@@ -188,7 +208,10 @@ public final class ElectionTimeouts implements DivisionProperties {
         return (stoodStill > BEAT_NANOS_MAX ? TimeUnit.NANOSECONDS.toMillis(stoodStill) : 0) + graceMillis(time);
     }
 
-    /** The process tells at once that it runs again; the answers to its next heartbeats take their time. */
+    /**
+     * Returns the grace period after a pause. The process reports immediately that it is running again, but the
+     * responses to its next heartbeats take longer.
+     */
     private long graceMillis(long time) {
         var latest = standstill;
         return TimeUnit.NANOSECONDS.toMillis(time - latest.endedAt()) < usualMaxMillis() ? latest.millis() : 0;

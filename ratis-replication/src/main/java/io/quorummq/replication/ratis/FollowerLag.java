@@ -14,10 +14,12 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets one follower have its entries in batches while the others make the majority: one request and one fsync for many entries.
+ * Lets one follower receive its entries in batches while the others form the majority, so that many entries share one
+ * request and one fsync.
  *
- * <p>First all get every entry at once, until each has answered a few; the slowest is late from then on. That begins anew when a prompt
- * one is slower than usual, when one comes or goes, and every few seconds. Nothing here bears on what counts as committed.
+ * <p>In a trial phase, all followers receive every entry immediately until each has responded a few times. The slowest
+ * one then becomes the lagging follower. The trial restarts when a prompt follower is slower than usual, when a
+ * follower joins or leaves, and every few seconds. This class has no effect on what counts as committed.
  */
 public final class FollowerLag {
     static final int TRIAL_ANSWERS = 4;
@@ -33,13 +35,17 @@ public final class FollowerLag {
     private long chosenAt;
     private int handOvers;
 
-    /** @param lag how long entries may gather for the late one; zero: none is late */
+    /**
+     * Creates an instance.
+     *
+     * @param lag how long entries may be batched for the lagging follower; zero disables batching
+     */
     public FollowerLag(Duration lag, LongSupplier nanoTicker) {
         this.lagNanos = lag.toNanos();
         this.nanoTicker = nanoTicker;
     }
 
-    /** None is late until that has ended: the successor needs every entry. */
+    /** Suspends batching until the given leadership transfer has ended, because the successor needs every entry. */
     public void suspendUntil(CompletionStage<?> handOver) {
         countHandOvers(1);
         Unattended.whenDone(handOver, (done, failure) -> countHandOvers(-1));
@@ -51,9 +57,9 @@ public final class FollowerLag {
     }
 
     /**
-     * A follower with a vote that takes entries as they come.
+     * Registers a voting follower that is receiving entries as they arrive.
      *
-     * @param wake has its sender ask again how long to wait
+     * @param wake makes the follower's log appender ask again how long to wait
      */
     synchronized Follower join(Runnable wake) {
         var follower = new Follower(wake);
@@ -81,7 +87,7 @@ public final class FollowerLag {
         }
     }
 
-    /** What the sender to one follower tells and asks. */
+    /** The state of one follower, which its log appender updates and queries. */
     final class Follower {
         private final Runnable wake;
         private final ArrayDeque<Long> unansweredSince = new ArrayDeque<>();
@@ -93,7 +99,10 @@ public final class FollowerLag {
             this.wake = wake;
         }
 
-        /** How long its entries may wait before this is asked again; not positive: they go out now. */
+        /**
+         * Returns how long the follower's entries may be held before this method is called again. If the result is not
+         * positive, they are sent now.
+         */
         long holdNanos() {
             synchronized (FollowerLag.this) {
                 if (late != this) {
@@ -117,7 +126,7 @@ public final class FollowerLag {
                     - (since == null ? 0 : now - since);
         }
 
-        /** A request with entries goes out. */
+        /** Records that a request with entries is being sent. */
         void sent() {
             synchronized (FollowerLag.this) {
                 sentAt = nanoTicker.getAsLong();
@@ -126,9 +135,9 @@ public final class FollowerLag {
         }
 
         /**
-         * The entries of a request are on its disk.
+         * Records that the entries of a request are on the follower's disk.
          *
-         * @param voters how many members have a vote, the leader too
+         * @param voters the number of voting members, including the leader
          */
         void answered(int voters) {
             synchronized (FollowerLag.this) {
@@ -143,7 +152,7 @@ public final class FollowerLag {
             }
         }
 
-        /** How many requests with entries are under way. */
+        /** Returns the number of requests with entries that are in flight. */
         int unanswered() {
             synchronized (FollowerLag.this) {
                 return unansweredSince.size();

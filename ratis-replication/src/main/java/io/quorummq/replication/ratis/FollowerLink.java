@@ -18,13 +18,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a {@link Link} to a follower for as long as all is well with it, and reads its answers. Everything else is left to Ratis and gRPC:
- * finding where the logs meet, installations, new members, and nodes that know no links.
+ * Maintains a {@link Link} to a follower for as long as the follower is healthy, and reads its responses. Everything
+ * else is left to Ratis and gRPC: finding where the logs match, snapshot transfers, new members, and nodes that do not
+ * support links.
  */
 final class FollowerLink {
     private static final Logger LOG = LoggerFactory.getLogger(FollowerLink.class);
 
-    /** Then Ratis sends one request, so that no firewall takes its connections for abandoned. */
+    /**
+     * How long the link is used at a stretch. Ratis then sends one request, so that firewalls do not drop its
+     * connections as idle.
+     */
     private static final Duration TURN = Duration.ofSeconds(30);
 
     private static final long RETRY_NANOS_MIN = TimeUnit.SECONDS.toNanos(1);
@@ -47,7 +51,10 @@ final class FollowerLink {
         follower = appender.getFollower();
     }
 
-    /** On the appender's thread, between two requests of Ratis: sends in its place for a while if it can, and answers whether it did. */
+    /**
+     * Sends over the link in place of Ratis for a while, if possible, and returns whether it did. Runs on the
+     * appender's thread, between two Ratis requests.
+     */
     boolean takeTurn() throws InterruptedException {
         if (!isWell()) {
             return false;
@@ -71,7 +78,7 @@ final class FollowerLink {
         return true;
     }
 
-    /** The log may have grown; answers whether that is seen to. */
+    /** Signals that the log may have grown. Returns whether the link takes care of sending the new entries. */
     boolean appended() {
         var turn = sender;
         if (turn != null) {
@@ -95,7 +102,7 @@ final class FollowerLink {
                 && !appender.getLeaderState().isFollowerBootstrapping(follower);
     }
 
-    /** What goes over the link must not overtake what Ratis has sent. */
+    /** Waits for the responses to Ratis' outstanding requests, because entries on the link must not overtake them. */
     private boolean awaitAnswers() {
         while (follower.getNextIndex() != follower.getMatchIndex() + 1) {
             if (!appender.isRunning() || !appender.hasPendingDataRequests() || appender.getHeartbeatWaitTimeMs() <= 0) {

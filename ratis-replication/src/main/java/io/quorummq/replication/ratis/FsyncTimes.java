@@ -5,7 +5,7 @@ import java.util.Arrays;
 import java.util.function.LongSupplier;
 import org.apache.ratis.metrics.Timekeeper;
 
-/** How long the last fsyncs of a log took. */
+/** Records the durations of the most recent fsyncs of a Raft log. */
 public final class FsyncTimes implements Timekeeper {
     static final int KEPT = 1_000;
 
@@ -13,9 +13,11 @@ public final class FsyncTimes implements Timekeeper {
     private final long[] nanos = new long[KEPT];
     private long count;
 
-    /** The count is of all, the nanoseconds are of the last ones. */
+    /**
+     * Fsync statistics. The count covers all fsyncs; the durations, in nanoseconds, cover only the most recent ones.
+     */
     public record Summary(long count, long mean, long p99, long max) {
-        /** Where no log is open. */
+        /** The summary that is used while no log is open. */
         public static final Summary NONE = new Summary(0, -1, -1, -1);
     }
 

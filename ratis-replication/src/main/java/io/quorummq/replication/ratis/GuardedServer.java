@@ -30,7 +30,7 @@ final class GuardedServer {
     private final RaftServer server;
     private final ReentrantLock lock = new ReentrantLock();
 
-    /** Ratis' term is at least this, and no append of an earlier term is still changing the log. */
+    /** A term that Ratis has reached, and before which no append is still changing the log. */
     private volatile long settledTerm = -1;
 
     private GuardedServer(RaftServer server) {

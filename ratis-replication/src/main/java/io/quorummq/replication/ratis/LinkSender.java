@@ -16,13 +16,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends entries and heartbeats over a {@link Link} to a follower that takes them as they come. It knows nothing of mending: at the first
- * answer that is no success it ends, and Ratis goes on behind the last entry that was acknowledged.
+ * Sends entries and heartbeats over a {@link Link} to a follower that is keeping up. It does no error recovery: it
+ * stops at the first unsuccessful response, and Ratis continues after the last acknowledged entry.
  */
 final class LinkSender {
     private static final Logger LOG = LoggerFactory.getLogger(LinkSender.class);
 
-    /** The follower keeps a request in one array; larger ones are a burden to the collector of a small heap. */
+    /**
+     * The size at which a request is full. The follower keeps a request in one array, and larger arrays burden the
+     * garbage collector on a small heap.
+     */
     private static final int REQUEST_BYTES_FULL = 448 << 10;
 
     private static final int UNANSWERED_MAX = 32;
@@ -35,12 +38,15 @@ final class LinkSender {
     private final ReentrantLock sending = new ReentrantLock();
     private volatile long next;
 
-    /** Whether new entries need no telling: the thread of {@link #run} looks by itself, or they are Ratis' again. */
+    /**
+     * Whether new entries can be appended without notifying this sender, because the thread in {@link #run} will check
+     * by itself or Ratis is responsible for them again.
+     */
     private volatile boolean holds = true;
 
     private volatile boolean awaitsAnswer;
 
-    /** To be made while no entries are under way. */
+    /** Creates a sender. No entries may be in flight at this point. */
     LinkSender(LogAppender appender, Link link, FollowerLag lags) {
         this.appender = appender;
         this.link = link;
@@ -49,7 +55,7 @@ final class LinkSender {
         lag = lags.join(this::wake);
     }
 
-    /** Returns when the link has ended, or when this time is over and all is answered. */
+    /** Sends until the link is closed, or until the given time has passed and all requests are acknowledged. */
     void run(Duration time) throws InterruptedException {
         var end = System.nanoTime() + time.toNanos();
         try {
@@ -69,11 +75,14 @@ final class LinkSender {
         }
     }
 
-    /** Sends what is due, and answers how many nanoseconds there is nothing to do; negative: never again. */
+    /**
+     * Sends whatever is due. Returns the number of nanoseconds until the next step, or a negative value when this
+     * sender has finished.
+     */
     private long step(boolean isEnding) throws IOException {
         sending.lock();
         try {
-            // before looking, so that no news is missed
+            // Set the flags before checking the log, so that no notification is missed.
             holds = isEnding;
             awaitsAnswer = true;
             if (isEnding && lag.unanswered() == 0) {
@@ -98,14 +107,17 @@ final class LinkSender {
         }
     }
 
-    /** The log may have grown. Never waits for the follower. */
+    /** Signals that the log may have grown. Never blocks on the follower. */
     void appended() {
         if (!holds && next < appender.getRaftLog().getNextIndex() && !sendsAtOnce()) {
             wake();
         }
     }
 
-    /** On the thread that has appended, which saves waking another. */
+    /**
+     * Tries to send the new entry on the thread that appended it, which saves waking another thread. Returns whether it
+     * did.
+     */
     private boolean sendsAtOnce() {
         if (Thread.holdsLock(appender.getServer()) || !sending.tryLock()) {
             return false;
@@ -159,11 +171,12 @@ final class LinkSender {
             throw new IOException("the entry before " + next + " is no longer in the log");
         }
         var isHeartbeat = entries.isEmpty();
-        // as Ratis: a heartbeat tells of no commit while entries before it may not be on the follower's disk
+        // As in Ratis, a heartbeat must not convey a commit while earlier entries may not be on the follower's disk
+        // yet.
         var request = appender.getLeaderState()
                 .newAppendEntriesRequestProto(
                         follower, entries, isHeartbeat && lag.unanswered() > 0 ? null : previous, appender.getCallId());
-        // after reading the log: that of a deposed leader may hold its successor's entries
+        // Check after reading the log, because a deposed leader's log may contain its successor's entries.
         if (!appender.isRunning()) {
             throw new IOException("this node is no longer the leader");
         }
@@ -176,7 +189,7 @@ final class LinkSender {
         follower.updateLastRpcSendTime(isHeartbeat);
     }
 
-    /** The follower has said that the entries of a request are on its disk. */
+    /** Handles the follower's confirmation that the entries of a request are on its disk. */
     void acknowledged(long matchIndex) {
 
         if (follower.updateMatchIndex(matchIndex)) {
@@ -188,7 +201,7 @@ final class LinkSender {
         }
     }
 
-    /** None count while the members change. */
+    /** Returns the number of voting members, or 0 during a membership change. */
     private int voters() {
         var members = appender.getServer().getRaftConf();
         return members.getPreviousPeers().isEmpty() ? members.getCurrentPeers().size() : 0;

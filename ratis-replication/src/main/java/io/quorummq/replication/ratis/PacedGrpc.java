@@ -25,15 +25,16 @@ import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ratis' gRPC, with six changes. A follower with which all is well gets its entries by a {@link FollowerLink}.
- * The thread that sends to a follower wakes only when there is something to send. Incoming requests
- * pass through a {@link GuardedServer}. A follower that waits for an installation is told so a few times a second;
- * Ratis 3.3.0 tells it as often as its answers come back, hundreds of times a second for as long as the installation takes. A follower
- * whose files end where the log begins needs no installation. And one that has another node's files is given the log behind them,
- * though it had acknowledged more log than it has now. Without the last two a follower stays behind for good.
+ * Ratis' gRPC transport with six changes. First, a healthy follower receives its entries over a {@link FollowerLink}.
+ * Second, the thread that sends to a follower wakes up only when there is something to send. Third, incoming requests
+ * pass through a {@link GuardedServer}. Fourth, a follower that needs a snapshot transfer is notified a few times a
+ * second; Ratis 3.3.0 notifies it again after every response, hundreds of times a second for the whole transfer. Fifth,
+ * a follower whose files end exactly where the log begins needs no snapshot transfer. Sixth, a follower that has
+ * received a snapshot is sent the log after it, even though it once acknowledged more entries than it has now. Without
+ * the last two changes, a follower could stay behind forever.
  */
 public final class PacedGrpc implements RpcType {
-    /** Ratis makes one from the class's name. */
+    /** Creates the transport. Ratis instantiates it by class name. */
     public PacedGrpc() {}
 
     @Override
@@ -72,7 +73,7 @@ public final class PacedGrpc implements RpcType {
             var in = UnsafeByteOperations.unsafeWrap(frame).newCodedInput();
             in.enableAliasing(true);
             var request = AppendEntriesRequestProto.parseFrom(in);
-            // else this node would answer for a lost member that had its address
+            // Otherwise this node would respond on behalf of a lost member that had the same endpoint.
             if (!request.getServerRequest().getReplyId().equals(server.getId().toByteString())) {
                 throw new IOException("received entries that are not addressed to member " + server.getId());
             }
@@ -88,11 +89,14 @@ public final class PacedGrpc implements RpcType {
     private static final class Appender extends GrpcLogAppender {
         private static final long NOTICE_MILLIS_MAX = 500;
 
-        /** Neither new entries nor the follower's answers end the wait: there is nothing that it could be sent. */
+        /**
+         * The signal to wait on while the follower needs a snapshot transfer. Neither new entries nor the follower's
+         * responses end the wait, because nothing can be sent to it.
+         */
         private final AwaitForSignal never = new AwaitForSignal("waiting for an installation") {
             @Override
             public void signal() {
-                // see above
+                // Signals are ignored on purpose.
             }
         };
 
@@ -120,7 +124,10 @@ public final class PacedGrpc implements RpcType {
             }
         }
 
-        /** Ratis alone can take back that wish, which only the ways of reading that are not used here have. */
+        /**
+         * Triggers a heartbeat and closes the link, because only Ratis itself can clear the trigger. Heartbeats are
+         * triggered only by read modes that are not used here.
+         */
         @Override
         public void triggerHeartbeat() {
             super.triggerHeartbeat();
@@ -134,7 +141,10 @@ public final class PacedGrpc implements RpcType {
             return stopped;
         }
 
-        /** As often as it was configured: the follower need not wait as long as this leader does at the moment. */
+        /**
+         * Returns the time until the next heartbeat, based on the configured election timeout. The follower's current
+         * timeout may be shorter than this leader's adapted one.
+         */
         @Override
         public long getHeartbeatWaitTimeMs() {
             var usual = super.getHeartbeatWaitTimeMs();
@@ -154,7 +164,10 @@ public final class PacedGrpc implements RpcType {
             return super.shouldInstallSnapshot(hasSnapshot) && !goesOnFromItsFiles();
         }
 
-        /** It has said where they end; the entry that they end with need not be in the log any more. */
+        /**
+         * Returns whether the follower has reported that its files end right before the start of the log. Their last
+         * entry need not be in the log any more.
+         */
         private boolean goesOnFromItsFiles() {
             var follower = getFollower();
             return follower.hasAttemptedToInstallSnapshot()
@@ -168,14 +181,14 @@ public final class PacedGrpc implements RpcType {
             if (shouldNotifyToInstallSnapshot() == null) {
                 return usual;
             }
-            // well below the time after which the follower would stand for election
+            // Stay well below the time after which the follower would start an election.
             return Math.max(usual, Math.min(NOTICE_MILLIS_MAX, followersWaitMillisMin / 4));
         }
 
         /**
-         * The log of a follower that lacks what it has acknowledged ended before the files that it took from another node, and was
-         * dropped. Ratis would go on behind the acknowledged entries, for ever; asked for the newest one, the follower says where its
-         * files end.
+         * Handles a follower that lacks entries it has acknowledged, because its log ended before a snapshot that it
+         * received and was deleted. Ratis would keep retrying after the acknowledged entries forever. When it is sent
+         * the newest index instead, the follower reports where its files end.
          */
         @Override
         protected long getNextIndexForInconsistency(long requestFirstIndex, long replyNextIndex) {
@@ -192,8 +205,9 @@ public final class PacedGrpc implements RpcType {
     }
 
     /**
-     * Ratis signals each answer and each commit, too: six times for an entry, of which two have something to be sent. And it forgets a
-     * signal that comes just before the wait begins.
+     * A signal that wakes the log appender only when there is something to send. Ratis also signals every response and
+     * every commit: six signals per entry, of which only two have anything to send. Ratis also loses a signal that
+     * arrives just before the wait begins.
      */
     private static final class SomethingToSend extends AwaitForSignal {
         private final LogAppender appender;
@@ -217,7 +231,7 @@ public final class PacedGrpc implements RpcType {
         public boolean await(long time, TimeUnit unit) throws InterruptedException {
             var begun = System.nanoTime();
             if (link.takeTurn()) {
-                // else Ratis would send nothing, and the next turn would begin at once
+                // Otherwise Ratis would send nothing, and the link's next turn would begin immediately.
                 return appender.shouldSendAppendEntries()
                         || awaitSignal(TimeUnit.MILLISECONDS.toNanos(appender.getHeartbeatWaitTimeMs()));
             }

@@ -7,9 +7,10 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.JvmPauseMonitor;
 
 /**
- * Notices when this process stood still, by a signal, a suspended machine or a long collection. Ratis 3.3.0 has such a watch too, which
- * makes a leader step down after each pause and ends the server after a long one. That one is stopped: a leader whose place was taken
- * learns it from the first answer, and one that is alone in its group cannot have lost it.
+ * Detects pauses of this process, caused by a signal, a suspended machine or a long garbage collection. Ratis 3.3.0 has
+ * its own monitor, which makes a leader step down after every pause and shuts the server down after a long one. That
+ * monitor is stopped, because a leader that was replaced learns so from the first response, and the only member of a
+ * group cannot have been replaced.
  */
 public final class ProcessPauses {
     private final RaftServer server;
@@ -23,7 +24,7 @@ public final class ProcessPauses {
                 .build();
     }
 
-    /** Once the server has started. */
+    /** Replaces Ratis' pause monitor with this one. Must be called after the server has started. */
     public void start() {
         try {
             var field = server.getClass().getDeclaredField("pauseMonitor");

@@ -13,11 +13,12 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.util.AwaitToRun;
 
 /**
- * Closes a Raft server within a limit.
+ * Closes a Raft server within a time limit.
  *
- * <p>Ratis 3.3.0 closes a log under its write lock and, still holding it, joins the thread that evicts the log's cache, while that
- * thread may be waiting for the very lock: neither ever ends. So that thread is stopped first, without the lock; closing it a
- * second time does nothing. The limit is for whatever else may hang.
+ * <p>Ratis 3.3.0 closes a log under its write lock and, while still holding it, joins the thread that evicts the log's
+ * cache. That thread may be waiting for the same lock, which is a deadlock. This class therefore stops the eviction
+ * thread first, without the lock; closing it a second time does nothing. The time limit covers anything else that may
+ * hang.
  */
 public final class ServerClosing {
     private static final String EVICTION = "cacheEviction";
@@ -25,9 +26,10 @@ public final class ServerClosing {
     private ServerClosing() {}
 
     /**
-     * Returns when no thread of the server runs any more.
+     * Closes the server, and blocks until none of its threads is running.
      *
-     * @throws CloseTimeoutException threads of the server may still run and write: this process must not open it again
+     * @throws CloseTimeoutException if threads of the server may still be running and writing; this process must
+     *     not open the server again
      */
     public static void close(RaftServer server, RaftServer.Division division, Duration limit) throws IOException {
         var closed = new CompletableFuture<Void>();
@@ -58,13 +60,16 @@ public final class ServerClosing {
         }
     }
 
-    /** Private in Ratis; another version may have no such thread, and then this has to be looked at again. Empty without a log. */
+    /**
+     * Returns the log's cache eviction thread, or empty if there is no log. The field is private in Ratis. Another
+     * version may not have it, and this workaround must then be reviewed.
+     */
     static Optional<AwaitToRun> eviction(RaftServer.Division division) {
         RaftLog log;
         try {
             log = division.getRaftLog();
         } catch (IllegalStateException e) {
-            // the server did not come so far as to open it
+            // The server never got as far as opening the log.
             return Optional.empty();
         }
         try {

@@ -50,7 +50,10 @@ final class TruncatingAppend {
         return Optional.empty();
     }
 
-    /** The first pass commits nothing, because Ratis rejects entries that are already committed. */
+    /**
+     * Appends the entries in two passes. The first pass commits nothing, because Ratis rejects entries that are already
+     * committed.
+     */
     CompletableFuture<AppendEntriesReplyProto> execute(RaftServer server) throws IOException {
         var firstPass = server.appendEntriesAsync(RequestCorrections.withoutCommitIndex(request));
         awaitCompletion(firstPass);
@@ -60,7 +63,10 @@ final class TruncatingAppend {
         return server.appendEntriesAsync(withNewEntriesOnly());
     }
 
-    /** The reply may never complete if the server closes. */
+    /**
+     * Waits for the reply, checking periodically that the server is alive. The reply may never complete if the server
+     * closes.
+     */
     private void awaitCompletion(CompletableFuture<AppendEntriesReplyProto> reply) throws IOException {
         var completed = new CountDownLatch(1);
         Unattended.whenDone(reply, (result, failure) -> completed.countDown());
@@ -76,7 +82,10 @@ final class TruncatingAppend {
         }
     }
 
-    /** An earlier request may commit the matching entries at any moment. */
+    /**
+     * Returns the request without the entries that already match, because an earlier request may commit those at any
+     * moment.
+     */
     private AppendEntriesRequestProto withNewEntriesOnly() {
         if (matchingEntries == 0) {
             return request;

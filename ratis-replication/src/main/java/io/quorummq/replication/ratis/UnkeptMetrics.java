@@ -17,13 +17,13 @@ import org.apache.ratis.server.metrics.SegmentedRaftLogMetrics;
 import org.apache.ratis.util.TimeDuration;
 
 /**
- * Takes the place of Ratis' metrics, which sample some twenty times for each entry and are shown to nobody: only the log's fsyncs are
- * timed. Ratis finds it as a service.
+ * Replaces Ratis' metrics with no-op implementations, because they take about twenty samples per entry and are never
+ * exposed. Only the log's fsyncs are timed. Ratis loads this class as a service provider.
  */
 public final class UnkeptMetrics extends MetricRegistries {
     private static final Timekeeper UNTIMED = () -> () -> 0;
 
-    /** Ratis makes one. */
+    /** Creates the registries. Called by Ratis' service loader. */
     public UnkeptMetrics() {}
 
     @Override

@@ -14,12 +14,13 @@ import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.apache.ratis.server.storage.RaftStorageMetadataFile;
 
 /**
- * Makes a vote survive a power cut and a full disk. Ratis writes the file with term and vote aside and renames it, but never fsyncs
- * the directory, so a node could forget its vote and vote twice in one term. And it renames the new file also when it found no room for
- * what is in it: the node forgot its vote, and could not start any more.
+ * Makes a Raft vote survive a power failure and a full disk. Ratis writes the term and the vote to a temporary file and
+ * renames it, but never fsyncs the directory, so a node could forget its vote and vote twice in one term. Ratis also
+ * renames the new file if the disk had no space for its contents, after which the node has lost its vote and cannot
+ * start.
  *
- * <p>Ratis reads and writes that file through one reference, which has no setter: it is replaced by reflection by one that
- * does it right. If a later Ratis has no such reference, the node refuses to start.
+ * <p>Ratis accesses that file through a single reference that has no setter. This class uses reflection to replace it
+ * with a correct implementation. If a later version of Ratis has no such reference, the node refuses to start.
  */
 public final class VoteDurability {
     private static final String FILE = "raft-meta";
@@ -27,9 +28,9 @@ public final class VoteDurability {
     private VoteDurability() {}
 
     /**
-     * Makes the metadata that are there durable, and all later ones before {@code persist} returns.
+     * Makes the existing metadata durable, and ensures that later metadata is durable before {@code persist} returns.
      *
-     * @param failed hears why a vote could not be made durable: the process must not go on
+     * @param failed receives the reason when a vote could not be made durable; the process must not continue
      */
     public static void install(RaftStorage storage, BiConsumer<String, IOException> failed) throws IOException {
         var directory = storage.getStorageDir().getCurrentDir().toPath();
@@ -62,7 +63,7 @@ public final class VoteDurability {
         sync.run();
     }
 
-    /** Makes the names in a directory durable. */
+    /** Fsyncs a directory, which makes its entries durable. */
     interface DirectorySync {
         void run() throws IOException;
     }
@@ -101,7 +102,7 @@ public final class VoteDurability {
             metadata = changed;
         }
 
-        /** As Ratis reads it at the next start. */
+        /** Formats the metadata in the way that Ratis reads it at the next start. */
         private static String text(RaftStorageMetadata metadata) throws IOException {
             var properties = new Properties();
             properties.setProperty("term", Long.toString(metadata.getTerm()));

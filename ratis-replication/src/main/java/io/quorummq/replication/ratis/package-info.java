@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** What Ratis 3.3.0 does otherwise than a broker needs it, each put right by one class. */
+/** Workarounds for the behavior of Ratis 3.3.0 that does not suit a broker, one class for each. */
 @NullMarked
 package io.quorummq.replication.ratis;
 

@@ -9,8 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The damaged places that reads and scrubs of this replica have met. While there is one the node does not lead; only an
- * installation of another replica's files makes it forget them.
+ * Records the damaged blocks that reads and scrubs have found on this replica. While any is recorded, the node does not
+ * act as leader. Only a snapshot transfer from another replica clears them.
  */
 public final class KnownDamage {
     private static final Logger LOG = LoggerFactory.getLogger(KnownDamage.class);
@@ -26,7 +26,7 @@ public final class KnownDamage {
         }
     }
 
-    /** To be called by whoever reads: the same place counts once. */
+    /** Records damage that a reader has found. Each location is recorded only once. */
     public void report(DamageException damage) {
         boolean fresh;
         synchronized (this) {
@@ -37,12 +37,12 @@ public final class KnownDamage {
         }
     }
 
-    /** In the order they were met; at most a thousand are told. */
+    /** Returns up to a thousand damaged locations, in the order in which they were found. */
     public synchronized List<Place> places() {
         return List.copyOf(places);
     }
 
-    /** The files are others now. */
+    /** Clears the recorded damage, because the files have been replaced. */
     public synchronized void forget() {
         places.clear();
     }

@@ -4,14 +4,14 @@ package io.quorummq.replication.state;
 import io.quorummq.replication.store.Disk;
 import io.quorummq.replication.store.Store;
 
-/** A state that is kept in files, so that another replica can give them to this one and take them from it. */
+/** A replicated state that is stored in files, which can be copied to and from other replicas. */
 public interface Replica {
-    /** Where the files are, whether a store is open or not. */
+    /** Returns the disk that holds the files, whether or not a store is open. */
     Disk disk();
 
-    /** The files as they are now; another object after each recovery. */
+    /** Returns the current store. Each recovery creates a new instance. */
     Store store();
 
-    /** What is known to be wrong with the files. */
+    /** Returns the known damage to the files. */
     KnownDamage damage();
 }

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reads all files of this replica again and again, slowly, so that damage is found before the bytes are needed. */
+/** Reads all files of this replica repeatedly at a low rate, so that damage is found before the data is needed. */
 public final class Scrubbing implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Scrubbing.class);
     private static final long SLICE_BYTES = 1 << 20;
@@ -42,7 +42,7 @@ public final class Scrubbing implements AutoCloseable {
     private boolean resting;
     private long restedFromNanos;
 
-    /** How fast the regular rounds read, 0 for none, and how long they rest after each. */
+    /** The read rate of the periodic scrub rounds, where 0 disables them, and the pause after each round. */
     public record Pace(long bytesPerSecond, Duration rest) {
         public Pace {
             if (bytesPerSecond < 0 || rest.isNegative()) {
@@ -52,14 +52,14 @@ public final class Scrubbing implements AutoCloseable {
         }
     }
 
-    /** What a reading of all files found; each damaged block is named by file and offset. */
+    /** The result of reading all files once. Each damaged block is identified by file and offset. */
     public record Round(Instant finished, long files, long bytes, List<DamageException> damage) {
         public Round {
             damage = List.copyOf(damage);
         }
     }
 
-    /** The pieces of one round; another store means another round. */
+    /** The progress of one round. A round belongs to one store instance, and a new instance starts a new round. */
     private static final class RoundUnderWay {
         private final Store store;
         private final Scrub scrub;
@@ -73,8 +73,10 @@ public final class Scrubbing implements AutoCloseable {
     }
 
     /**
-     * @param files the files as they are open now; throws {@link IllegalStateException} while they are closed
-     * @param found hears of each damaged block met, as often as it is met
+     * Creates a scrubber.
+     *
+     * @param files supplies the currently open store; throws {@link IllegalStateException} while it is closed
+     * @param found receives each damaged block, every time it is found
      */
     public Scrubbing(
             String shard,
@@ -91,14 +93,16 @@ public final class Scrubbing implements AutoCloseable {
         thread = Executors.newSingleThreadScheduledExecutor(new DaemonThreads("scrub-" + shard));
     }
 
-    /** Begins the regular rounds. */
+    /** Starts the periodic rounds. */
     public void start() {
         if (pace.bytesPerSecond() > 0) {
             Unattended.every(thread, Duration.ofSeconds(1), this::tick);
         }
     }
 
-    /** Reads everything at once, as fast as the disk allows; fails when the files are closed or not yet readable. */
+    /**
+     * Reads all files now, as fast as the disk allows. The future fails if the files are closed or not yet readable.
+     */
     public CompletableFuture<Round> scrubNow() {
         try {
             return CompletableFuture.supplyAsync(this::readAll, thread);
@@ -107,7 +111,7 @@ public final class Scrubbing implements AutoCloseable {
         }
     }
 
-    /** The last round that came to its end, slow or fast. */
+    /** Returns the last completed round, whether periodic or on demand. */
     public Optional<Round> last() {
         return Optional.ofNullable(last);
     }
@@ -138,7 +142,10 @@ public final class Scrubbing implements AutoCloseable {
         }
     }
 
-    /** A second's part of the regular round; nothing while files are closed, being redone, or just read. */
+    /**
+     * Reads one second's share of the periodic round. Does nothing while the files are closed, while the log is being
+     * replayed, or during the pause after a round.
+     */
     void tick() {
         try {
             if (resting

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The replicated files as the state behind the log. */
+/** Implements the state behind the Raft log with the store of replicated files. */
 public final class StoreState implements ReplicatedState, Replica {
     private static final Logger LOG = LoggerFactory.getLogger(StoreState.class);
 
@@ -38,15 +38,20 @@ public final class StoreState implements ReplicatedState, Replica {
     private record Opened(Store store, ExecutorService background, Verifications verifications) {}
 
     /**
-     * The files of one shard.
+     * Creates the state of one shard.
      *
-     * @param disk where they are; opened at each recovery
+     * @param disk the location of the files, which are opened at each recovery
      */
     public StoreState(String shard, Disk disk, StoreSettings settings) {
         this(disk, settings, () -> checkpointThread(shard));
     }
 
-    /** @param backgrounds what does one thing after the other beside the apply thread, a new one for each recovery */
+    /**
+     * Creates the state with a custom executor.
+     *
+     * @param backgrounds supplies a new sequential executor at each recovery, for work that runs beside the apply
+     *     thread
+     */
     public StoreState(Disk disk, StoreSettings settings, Supplier<ExecutorService> backgrounds) {
         this.disk = disk;
         this.settings = settings;
@@ -115,7 +120,10 @@ public final class StoreState implements ReplicatedState, Replica {
         store().skip(position);
     }
 
-    /** The order matters: who asks for an entry that is applied has to find its hash, or somebody who computes it. */
+    /**
+     * Registers the pending hash before it advances the applied position. In that order, a caller that asks about an
+     * applied entry always finds either the hash or its pending computation.
+     */
     @Override
     public void verify(LogPosition position) {
         var now = required();
@@ -137,15 +145,15 @@ public final class StoreState implements ReplicatedState, Replica {
     }
 
     /**
-     * The hash of this replica's state at a verification entry, also one that is still to come; fails with a
-     * {@link VerificationException} where there is none.
+     * Returns the hash of this replica's state at a verification entry, which may not have been applied yet. The future
+     * fails with a {@link VerificationException} if there is no hash.
      */
     public CompletableFuture<TableHash> verification(long index) {
         var now = required();
         return now.verifications.at(index, now.store.applied().index());
     }
 
-    /** The last hash that was computed here since the files were opened. */
+    /** Returns the last hash that this replica computed since the files were opened. */
     public Optional<TableHash> lastVerification() {
         var now = opened;
         return now == null ? Optional.empty() : now.verifications.last();

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.state;
 
-/** This replica has no hash of its state at an entry of the log, and says why. */
+/** Thrown when this replica has no hash of its state at a given log entry. The message gives the reason. */
 public final class VerificationException extends Exception {
     private static final long serialVersionUID = 1;
 

@@ -9,7 +9,10 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The hashes of the state at the last verification entries, for those who ask before, while and after they are computed. */
+/**
+ * Holds the state hashes of the most recent verification entries. A hash can be requested before, during or after its
+ * computation.
+ */
 final class Verifications {
     static final int KEPT_MAX = 8;
     static final int AWAITED_MAX = 64;
@@ -18,7 +21,10 @@ final class Verifications {
     private final TreeMap<Long, CompletableFuture<TableHash>> awaited = new TreeMap<>();
     private Optional<TableHash> last = Optional.empty();
 
-    /** The hash at an index, perhaps one that is still to be applied; fails with a {@link VerificationException}. */
+    /**
+     * Returns the hash at an index, which may not have been applied yet. The future fails with a
+     * {@link VerificationException} if there is no hash.
+     */
     synchronized CompletableFuture<TableHash> at(long index, long appliedIndex) {
         var known = reached.get(index);
         if (known != null) {
@@ -35,12 +41,15 @@ final class Verifications {
         return awaited.computeIfAbsent(index, i -> new CompletableFuture<>()).copy();
     }
 
-    /** The last hash that was computed. */
+    /** Returns the last hash that was computed. */
     synchronized Optional<TableHash> last() {
         return last;
     }
 
-    /** A verification entry is about to be applied; the hash, or why there is none, is to be put into the answer. */
+    /**
+     * Registers a verification entry that is about to be applied. The caller must complete the returned future with the
+     * hash, or with the reason why there is none.
+     */
     synchronized CompletableFuture<TableHash> reached(long index) {
         var waiting = awaited.remove(index);
         var hash = waiting == null ? new CompletableFuture<TableHash>() : waiting;
@@ -58,7 +67,7 @@ final class Verifications {
         }
     }
 
-    /** Nothing more will be applied: whoever waits hears so. */
+    /** Fails all pending requests, because no more entries will be applied. */
     void close(String reason) {
         var waiting = new ArrayList<CompletableFuture<TableHash>>();
         synchronized (this) {

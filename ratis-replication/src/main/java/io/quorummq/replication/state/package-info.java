@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** What the entries of the log change: the files of one replica, and whether they are sound. */
+/** The state to which Raft log entries are applied: the files of one replica, and the checks of their integrity. */
 @NullMarked
 package io.quorummq.replication.state;
 

@@ -1,27 +1,33 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.store;
 
-/** What became of an entry; the same on every replica. */
+/** The result of applying a log entry, which is the same on every replica. */
 public sealed interface ApplyResult {
     ApplyResult APPLIED = new Applied();
 
-    /** The entry is in the files. */
+    /** The entry was applied to the files. */
     record Applied() implements ApplyResult {}
 
-    /** The entry did not count, or not from its invalid operation on. A broker that gets this for its own term must fence itself. */
+    /**
+     * The entry was dropped, either completely or from its first invalid operation onward. A broker that gets this
+     * result for an entry of its own term must fence itself.
+     */
     record Dropped(Reason reason, String detail) implements ApplyResult {}
 
-    /** Why an entry did not count. */
+    /** The reason why an entry was dropped. */
     enum Reason {
-        /** Written for another term than the one in which it came into the log. */
+        /** The entry was written for a different term than the one in which it was appended to the log. */
         STALE,
-        /** Its sequence was let through before; the term goes on. */
+        /** The entry's sequence number was already accepted. The term continues. */
         REPEATED,
-        /** An entry before it is missing: the term is closed. */
+        /** An earlier entry is missing, which closes the term. */
         GAP,
-        /** It comes behind a gap or an invalid entry of its term. */
+        /** The entry follows a gap or an invalid entry in its term. */
         CLOSED,
-        /** One of its operations cannot be: those before it count, the rest does not, the term is closed. */
+        /**
+         * One of the entry's operations is invalid. The operations before it are applied, the rest are dropped, and the
+         * term is closed.
+         */
         INVALID
     }
 }

@@ -5,12 +5,13 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * Checksums of blocks that can be changed without reading the block again.
+ * Computes block checksums that can be updated without rereading the block.
  *
- * <p>The sum of a block is the remainder of CRC32C (start value and final inversion taken out) over the block padded with zeros to
- * its full size. That remainder is linear: the sum of a block is the exclusive or of what each of its bytes adds, zeros add nothing,
- * and bytes written over zeros add {@link #of(ByteBuffer, int)}. So a block that is filled by appending costs one pass over the new
- * bytes, an empty block has the sum 0 whatever its length, and damage elsewhere in the block can never be hidden by an update.
+ * <p>The checksum of a block is the CRC32C remainder, without the initial value and the final inversion, over the block
+ * padded with zeros to its full size. That remainder is linear: the checksum of a block is the XOR of the contributions
+ * of its bytes, zeros contribute nothing, and bytes written over zeros contribute {@link #of(ByteBuffer, int)}. As a
+ * result, filling a block by appending costs one pass over the new bytes, an empty block has the checksum 0 regardless
+ * of its length, and an update can never hide damage elsewhere in the block.
  */
 final class BlockSums {
     private static final int POLYNOMIAL = 0x82F63B78;
@@ -18,9 +19,9 @@ final class BlockSums {
     private static final int X_TO_8 = 1 << 23;
 
     private final int blockBytes;
-    /** What a remainder is multiplied by when n zero bytes follow. */
+    /** At index n, the factor by which a remainder is multiplied when n zero bytes follow. */
     private final int[] shift;
-    /** What CRC's start value becomes when n bytes follow. */
+    /** At index n, the contribution of the CRC's initial value when n bytes follow. */
     private final int[] start;
 
     BlockSums(int blockBytes) {
@@ -39,7 +40,10 @@ final class BlockSums {
         return blockBytes;
     }
 
-    /** What the remaining bytes add to the sum of a block of zeros when they stand at an offset in it; moves the position to the limit. */
+    /**
+     * Returns the contribution of the buffer's remaining bytes to the checksum of a block of zeros, when they are
+     * placed at the given offset. Moves the buffer's position to its limit.
+     */
     int of(ByteBuffer bytes, int offsetInBlock) {
         int end = offsetInBlock + bytes.remaining();
         var crc = new CRC32C();
@@ -47,7 +51,9 @@ final class BlockSums {
         return product(~(int) crc.getValue(), shift[blockBytes - end]) ^ start[blockBytes - offsetInBlock];
     }
 
-    /** Product of two polynomials modulo CRC32C's, lowest power in the highest bit. */
+    /**
+     * Returns the product of two polynomials modulo the CRC32C polynomial, with the lowest power in the highest bit.
+     */
     private static int product(int a, int b) {
         int result = 0;
         int shifted = b;

@@ -5,13 +5,16 @@ import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.Set;
 
-/** What a checkpoint has to make durable, and which deleted files may leave the disk after it. Safe for several threads. */
+/**
+ * Tracks the files that the next checkpoint must make durable, and the deleted files that may be removed from the disk
+ * after it. This class is thread-safe.
+ */
 final class ChangedFiles {
     private Set<FileId> written = new LinkedHashSet<>();
     private Set<FileId> deleted = new LinkedHashSet<>();
     private boolean directory = true;
 
-    /** Everything since the last time; nothing is remembered of it here. */
+    /** All changes since they were last taken. The tracker forgets them once they are taken. */
     record Change(Set<FileId> written, Set<FileId> deleted, boolean directory) {}
 
     synchronized void created(FileId file) {
@@ -36,7 +39,7 @@ final class ChangedFiles {
         return taken;
     }
 
-    /** The checkpoint did not happen: the next one has to do its work too. */
+    /** Returns the changes of a checkpoint that did not complete, so that the next checkpoint includes them. */
     synchronized void putBack(Change change) {
         written.addAll(change.written());
         written.removeAll(deleted);
@@ -44,7 +47,7 @@ final class ChangedFiles {
         directory |= change.directory();
     }
 
-    /** Deleted files that somebody still reads from: the next checkpoint tries again. */
+    /** Retains deleted files that are still being read, so that the next checkpoint tries to remove them again. */
     synchronized void keep(Collection<FileId> stillDeleted) {
         deleted.addAll(stillDeleted);
     }

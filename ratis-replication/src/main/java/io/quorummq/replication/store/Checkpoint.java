@@ -7,8 +7,9 @@ import java.util.Deque;
 import java.util.Set;
 
 /**
- * One checkpoint on its way to the disk, beside the apply thread: first the bytes of all files changed since the last one, then the
- * manifest, then the end of what was deleted before it. Runs in steps, on one thread, so that the caller may pace it or give it up.
+ * A checkpoint that is being written to disk, concurrently with the apply thread. It first fsyncs all files that
+ * changed since the last checkpoint, then writes the manifest, and finally removes the files that were deleted before
+ * it. It runs in steps on one thread, so that the caller can pace or cancel it.
  */
 public final class Checkpoint {
     private final Store store;
@@ -38,12 +39,15 @@ public final class Checkpoint {
         steps.add(() -> store.unlink(change.deleted()));
     }
 
-    /** The entry whose state it holds. */
+    /** Returns the position of the entry whose state the checkpoint holds. */
     public LogPosition position() {
         return manifest.position();
     }
 
-    /** Does a part of the work; answers whether there is more. An error of the disk ends the replica, see {@link Store#failure()}. */
+    /**
+     * Performs one step and returns whether more remain. A disk error makes the replica fail permanently; see
+     * {@link Store#failure()}.
+     */
     public boolean step() {
         var next = steps.poll();
         if (next != null) {
@@ -56,15 +60,15 @@ public final class Checkpoint {
         return true;
     }
 
-    /** All that is left to do; answers the entry up to which the log is no longer needed. */
+    /** Performs all remaining steps, and returns the position up to which the log is no longer needed. */
     public LogPosition finish() {
         while (step()) {
-            // each step is one piece of disk work
+            // Each call performs one disk operation.
         }
         return position();
     }
 
-    /** Gives it up before its end; what it has not done the next one does. */
+    /** Cancels the checkpoint. The next checkpoint does the work that is left. */
     public void cancel() {
         if (!steps.isEmpty()) {
             steps.clear();
@@ -73,7 +77,7 @@ public final class Checkpoint {
         }
     }
 
-    /** A piece of disk work. */
+    /** One disk operation of a checkpoint. */
     interface Step {
         void run() throws IOException;
     }

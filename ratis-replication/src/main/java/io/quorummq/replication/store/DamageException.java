@@ -1,7 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.store;
 
-/** Bytes on the disk are not the bytes that were written there: says where, and nothing of them was handed out. */
+/**
+ * Thrown when the bytes on disk differ from those that were written. The exception identifies the location, and none of
+ * the damaged bytes were returned to the caller.
+ */
 public final class DamageException extends RuntimeException {
     private final String file;
     private final long offset;
@@ -12,12 +15,12 @@ public final class DamageException extends RuntimeException {
         this.offset = offset;
     }
 
-    /** The damaged file: path on the disk and, where it has one, its name. */
+    /** Returns the damaged file's path on disk and, if it has one, its logical name. */
     public String file() {
         return file;
     }
 
-    /** Where the damaged block begins. */
+    /** Returns the offset at which the damaged block begins. */
     public long offset() {
         return offset;
     }

@@ -10,7 +10,10 @@ import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The files that hold the bytes, one per id, with a bounded number of them open. Every error of the disk becomes a {@link StoreFailure}. */
+/**
+ * Manages the files on disk that hold the data, one per file id, and keeps a limited number of them open. Every disk
+ * error is turned into a {@link StoreFailure}.
+ */
 final class DataFiles implements AutoCloseable {
     static final String DIRECTORY = "data";
 
@@ -20,7 +23,7 @@ final class DataFiles implements AutoCloseable {
     private final String directory;
     private final int openMax;
     private boolean closed;
-    /** A write that did not reach the disk, and of which the system tells nobody any more. */
+    /** The failure of a write that did not reach the disk, which the operating system will not report again. */
     private volatile @Nullable StoreFailure lost;
 
     private final Map<FileId, Handle> handles = new LinkedHashMap<>(64, 0.75f, true);
@@ -35,7 +38,7 @@ final class DataFiles implements AutoCloseable {
         return directory + "/" + file;
     }
 
-    /** Makes it empty, whatever was there. */
+    /** Creates an empty file, truncating any existing one. */
     void create(FileId file) {
         use(file, open -> {
             if (open.size() > 0) {
@@ -44,12 +47,15 @@ final class DataFiles implements AutoCloseable {
         });
     }
 
-    /** Moves the buffer's position. A missing file is created: a redo from an old manifest meets files that were unlinked since. */
+    /**
+     * Writes the bytes and advances the buffer's position. A missing file is created, because a replay from an old
+     * manifest can encounter files that have been unlinked since.
+     */
     void write(FileId file, long offset, ByteBuffer bytes) {
         use(file, open -> open.write(bytes, offset));
     }
 
-    /** Writes zeros, so that the disk gives the space now and not in the middle of a later write. */
+    /** Writes zeros, so that disk space is allocated now and not in the middle of a later write. */
     void zero(FileId file, long from, long to) {
         use(file, open -> {
             for (long at = from; at < to; ) {
@@ -64,7 +70,10 @@ final class DataFiles implements AutoCloseable {
         use(file, open -> open.truncate(length));
     }
 
-    /** Reads until the buffer is full or the file ends; a missing file is as one of length 0. Fails with the disk's own error: a reader's trouble is damage, not the end of the replica. */
+    /**
+     * Reads until the buffer is full or the file ends. A missing file is treated as empty. Disk errors are thrown
+     * unwrapped, because a read error counts as damage and is not fatal for the replica.
+     */
     int read(FileId file, long offset, ByteBuffer into) throws IOException {
         var handle = acquireExisting(file);
         if (handle == null) {
@@ -106,7 +115,7 @@ final class DataFiles implements AutoCloseable {
         }
     }
 
-    /** What is written while this goes on counts as not synced. */
+    /** Fsyncs a file. Data that is written during the fsync counts as not synced. */
     private static void fsync(Handle handle) throws IOException {
         handle.written = false;
         handle.file.fsync();
@@ -121,7 +130,7 @@ final class DataFiles implements AutoCloseable {
         }
     }
 
-    /** Files in use are closed by their last user. */
+    /** Closes all files. A file that is in use is closed by its last user. */
     @Override
     public synchronized void close() {
         closed = true;
@@ -177,7 +186,10 @@ final class DataFiles implements AutoCloseable {
         closeIdle(handle -> true);
     }
 
-    /** Syncs before it closes: the system forgets that it could not write a file once nobody has that open, and a later fsync succeeds. */
+    /**
+     * Closes idle files, syncing each one first. The operating system forgets a write error once nobody has the file
+     * open, and a later fsync would succeed.
+     */
     private void closeIdle(Predicate<Handle> isMeant) throws IOException {
         for (var oldest : List.copyOf(handles.entrySet())) {
             if (handles.size() < openMax) {
@@ -202,7 +214,10 @@ final class DataFiles implements AutoCloseable {
         }
     }
 
-    /** A failure is told by the next fsync: whoever needs the room among the open files has nothing to do with it. */
+    /**
+     * Syncs a file that is about to be closed. A failure is reported by the next fsync, because the caller only needed
+     * a free slot and is unrelated to this file.
+     */
     private void syncBeforeClosing(Handle handle) {
         if (!handle.written) {
             return;
@@ -239,7 +254,7 @@ final class DataFiles implements AutoCloseable {
         private final DiskFile file;
         private int users;
         private boolean forgotten;
-        /** Since the last fsync. */
+        /** Whether the file was written since its last fsync. */
         private volatile boolean written;
 
         Handle(DiskFile file) {

@@ -5,30 +5,39 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * The few things the store asks of a file system, below one directory; paths are relative to it, with slashes.
- * What was written is durable only after an fsync of the file; what was created, renamed or unlinked only after an fsync of its directory.
+ * The file system operations that the store needs, under one root directory. Paths are relative to the root and use
+ * slashes. Written data is durable only after an fsync of the file. A creation, rename or unlink is durable only after
+ * an fsync of its directory.
  */
 public interface Disk {
-    /** Opens for reading and writing; several opens of one path see the same bytes. A missing one that may not be created is a {@link java.io.FileNotFoundException}. */
+    /**
+     * Opens a file for reading and writing. All handles on the same path see the same bytes. Throws
+     * {@link java.io.FileNotFoundException} if the file is missing and must not be created.
+     */
     DiskFile open(String path, boolean create) throws IOException;
 
     boolean exists(String path) throws IOException;
 
-    /** Atomically; takes the place of a file already there. */
+    /** Renames a file atomically, replacing any existing target. */
     void rename(String from, String to) throws IOException;
 
-    /** A missing file is no error. */
+    /** Deletes a file. A missing file is not an error. */
     void unlink(String path) throws IOException;
 
-    /** The names of the files and directories in a directory, in no order; none if it is missing. "" is the root. */
+    /**
+     * Returns the names of the files and subdirectories in a directory, in no particular order, or an empty list if the
+     * directory is missing. The empty string denotes the root.
+     */
     List<String> list(String directory) throws IOException;
 
-    /** Its parent must exist; an existing one is no error. */
+    /** Creates a directory, whose parent must exist. An existing directory is not an error. */
     void makeDirectory(String directory) throws IOException;
 
-    /** It must be empty; a missing one is no error. */
+    /** Removes a directory, which must be empty. A missing directory is not an error. */
     void removeDirectory(String directory) throws IOException;
 
-    /** Makes durable what was created, renamed and unlinked in this directory before. Never retried by the store. */
+    /**
+     * Makes all earlier creations, renames and unlinks in this directory durable. The store never retries a failure.
+     */
     void fsyncDirectory(String directory) throws IOException;
 }

@@ -8,13 +8,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What one entry of the log says about the files: the term in which the broker that wrote it was activated, its place in that term
- * (from 1), the cluster's clock, and operations in order.
+ * The payload of one Raft log entry: the term in which the broker that wrote it was activated, its sequence number in
+ * that term (starting at 1), the cluster time, and an ordered list of file operations.
  */
 public record Entry(long term, long sequence, long clockMillis, List<FileOperation> operations) {
-    /** The largest entry, a little below what the log takes. */
+    /** The maximum size of an entry, slightly below the limit of the Raft log. */
     public static final int BYTES_MAX = (4 << 20) - (64 << 10);
-    /** The only version of the encoding so far. */
+    /** The version of the encoding. It is the only one so far. */
     public static final byte VERSION = 1;
 
     static final byte CREATE = 1;
@@ -33,14 +33,16 @@ public record Entry(long term, long sequence, long clockMillis, List<FileOperati
         operations = List.copyOf(operations);
     }
 
-    /** Encodes it alone; the hot path builds its entries by an {@link EntryBuilder}. */
+    /** Encodes this entry. The hot path uses an {@link EntryBuilder} instead. */
     public ByteBuffer encode() {
         var builder = new EntryBuilder(1024);
         operations.forEach(builder::add);
         return builder.finish(term, sequence, clockMillis);
     }
 
-    /** Reads the remaining bytes without moving the position; the writes share the buffer's memory. */
+    /**
+     * Decodes the buffer's remaining bytes without moving its position. The write operations share the buffer's memory.
+     */
     public static Entry decode(ByteBuffer encoded) {
         var in = encoded.slice();
         try {

@@ -5,8 +5,9 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Puts operations into the buffer that becomes one entry of the log: bytes are copied once, into their place in it. A write that
- * continues the one before lengthens that one, so that apply sees one write per contiguous run. Not safe for several threads.
+ * Encodes file operations into the buffer that becomes one log entry, copying their bytes only once. A write that
+ * continues the previous one extends it, so that each contiguous run is applied as one write. This class is not
+ * thread-safe.
  */
 public final class EntryBuilder {
     private ByteBuffer buffer;
@@ -20,7 +21,7 @@ public final class EntryBuilder {
         buffer.position(Entry.HEADER_BYTES);
     }
 
-    /** Encoded size so far. */
+    /** Returns the encoded size so far. */
     public int size() {
         return buffer.position();
     }
@@ -29,12 +30,12 @@ public final class EntryBuilder {
         return operations == 0;
     }
 
-    /** Whether a write of so many bytes can still be added. */
+    /** Returns whether a write of this many bytes still fits. */
     public boolean fits(int bytes) {
         return (long) buffer.position() + Entry.WRITE_BYTES + bytes <= Entry.BYTES_MAX;
     }
 
-    /** Copies the remaining bytes; the buffer's position is not moved. Nothing remaining adds nothing. */
+    /** Adds a write, copying the buffer's remaining bytes without moving its position. An empty buffer adds nothing. */
     public void write(FileId file, long offset, ByteBuffer bytes) {
         int length = bytes.remaining();
         if (length == 0) {
@@ -81,7 +82,10 @@ public final class EntryBuilder {
         operation.encodeTo(this);
     }
 
-    /** The finished entry, from position to limit, sharing the builder's memory: the builder is spent. */
+    /**
+     * Returns the finished entry, from position to limit. It shares the builder's memory, and the builder must not be
+     * used afterward.
+     */
     public ByteBuffer finish(long term, long sequence, long clockMillis) {
         buffer.put(0, Entry.VERSION);
         buffer.putLong(1, term);

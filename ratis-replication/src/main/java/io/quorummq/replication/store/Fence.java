@@ -2,27 +2,28 @@
 package io.quorummq.replication.store;
 
 /**
- * Which entry may come next. A broker is activated at most once in a term and counts its entries from 1; an entry that comes in a
- * later term of the log than it was written for, or behind a gap, must not touch the files, on any replica.
+ * Decides which log entry may be applied next. A broker is activated at most once per term and numbers its entries from
+ * 1. An entry that is appended in a later term than it was written for, or that follows a gap, must not modify the
+ * files on any replica.
  */
 sealed interface Fence {
-    /** The last term that wrote. */
+    /** Returns the last term that wrote entries. */
     long term();
 
-    /** The last sequence of it that was let through. */
+    /** Returns the last sequence number that was accepted in that term. */
     long sequence();
 
     boolean closed();
 
-    /** Judges an entry written for a term, found in the log under a term. */
+    /** Decides whether to accept an entry, given the term under which it appears in the log. */
     Judgement judge(long logTerm, Entry entry);
 
-    /** Nothing more is let through in this term. */
+    /** Returns a fence that accepts no more entries of this term. */
     default Fence close() {
         return new Closed(term(), sequence());
     }
 
-    /** The fence after the entry, and whether it passed. */
+    /** The state of the fence after an entry, and whether the entry was accepted. */
     record Judgement(Fence next, ApplyResult result) {
         static Judgement pass(Fence next) {
             return new Judgement(next, ApplyResult.APPLIED);
@@ -38,7 +39,7 @@ sealed interface Fence {
         }
     }
 
-    /** The term's entries have come without a gap so far. */
+    /** The state in which the term's entries have arrived without a gap so far. */
     record Open(long term, long sequence) implements Fence {
         @Override
         public boolean closed() {
@@ -63,7 +64,7 @@ sealed interface Fence {
         }
     }
 
-    /** An entry of the term is missing: all later ones are kept out until a new term begins. */
+    /** The state in which an entry of the term is missing. All later entries are dropped until a new term begins. */
     record Closed(long term, long sequence) implements Fence {
         @Override
         public boolean closed() {

@@ -1,9 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.store;
 
-/** The identity of one file's bytes: given by the log, never used twice, unchanged by a rename. */
+/**
+ * Identifies the contents of one file. Ids are assigned through the log, are never reused, and do not change when a
+ * file is renamed.
+ */
 public record FileId(long value) implements Comparable<FileId> {
-    /** The id of the first file that a log ever creates. */
+    /** The id of the first file that is created through a log. */
     public static final FileId FIRST = new FileId(1);
 
     public FileId {
@@ -12,7 +15,7 @@ public record FileId(long value) implements Comparable<FileId> {
         }
     }
 
-    /** The id that follows this one. */
+    /** Returns the id that follows this one. */
     public FileId next() {
         return new FileId(value + 1);
     }

@@ -1,7 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.store;
 
-/** One file as it stood at a point of the log: what the table says about it, without its bytes. Never changes. */
+/**
+ * An immutable snapshot of one file's metadata in the file table at a given log position. It does not include the
+ * file's contents.
+ */
 public final class FileImage {
     private final FileId id;
     private final FileName name;
@@ -9,7 +12,7 @@ public final class FileImage {
     private final long zeroFrom;
     private final int[] sums;
 
-    /** The array belongs to the image from now on. */
+    /** Creates an image, which takes ownership of the checksum array. */
     FileImage(FileId id, FileName name, long length, long zeroFrom, int[] sums) {
         this.id = id;
         this.name = name;
@@ -30,7 +33,7 @@ public final class FileImage {
         return length;
     }
 
-    /** From here on the file is known to hold nothing but zeros. */
+    /** Returns the offset from which the file is known to contain only zeros. */
     long zeroFrom() {
         return zeroFrom;
     }

@@ -3,9 +3,12 @@ package io.quorummq.replication.store;
 
 import java.nio.charset.StandardCharsets;
 
-/** The name under which a file is found, such as {@code journal/activemq-data-1.amq}; only the name table knows it, the disk does not. */
+/**
+ * The logical name of a replicated file, such as {@code journal/activemq-data-1.amq}. It exists only in the name table
+ * and not on disk.
+ */
 public record FileName(String value) implements Comparable<FileName> {
-    /** The longest name, in bytes of UTF-8. */
+    /** The maximum length of a name, in UTF-8 bytes. */
     public static final int BYTES_MAX = 512;
 
     public FileName {

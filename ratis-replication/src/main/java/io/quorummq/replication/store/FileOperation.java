@@ -4,11 +4,12 @@ package io.quorummq.replication.store;
 import java.nio.ByteBuffer;
 
 /**
- * One change of the files. Operations address a file's id; only create and rename speak of names. Each decides first and then
- * changes, so that a refused one has changed nothing; what concerns a file already deleted does nothing.
+ * One change to the replicated files. Operations identify a file by its id, and only create and rename refer to names.
+ * Each operation validates before it changes anything, so a rejected one has no effect. An operation on a file that is
+ * already deleted does nothing.
  */
 public sealed interface FileOperation {
-    /** The file that is changed. */
+    /** Returns the id of the file that is changed. */
     FileId file();
 
     /** Applies the operation to the files of this replica. */
@@ -17,7 +18,7 @@ public sealed interface FileOperation {
     /** Appends the operation to an entry. */
     void encodeTo(EntryBuilder entry);
 
-    /** A new, empty file; its id must be the table's next one, its name a free one. */
+    /** Creates a new, empty file. Its id must be the table's next id, and its name must be unused. */
     record Create(FileId file, FileName name) implements FileOperation {
         @Override
         public void applyTo(FileTable table) {
@@ -30,7 +31,10 @@ public sealed interface FileOperation {
         }
     }
 
-    /** Bytes at an offset; a gap between the end of the file and the offset is zeros. The buffer's position is never moved. */
+    /**
+     * Writes bytes at an offset. A gap between the end of the file and the offset is filled with zeros. The buffer's
+     * position is never moved.
+     */
     record Write(FileId file, long offset, ByteBuffer bytes) implements FileOperation {
         @Override
         public void applyTo(FileTable table) {
@@ -43,7 +47,7 @@ public sealed interface FileOperation {
         }
     }
 
-    /** Cut to nothing, then extended with zeros that are really allocated on the disk. */
+    /** Truncates the file to zero length, then extends it with zeros that are actually allocated on disk. */
     record Fill(FileId file, long length) implements FileOperation {
         @Override
         public void applyTo(FileTable table) {
@@ -56,7 +60,7 @@ public sealed interface FileOperation {
         }
     }
 
-    /** Cut to a length, or extended to it with zeros. */
+    /** Truncates the file to a length, or extends it to that length with zeros. */
     record Truncate(FileId file, long length) implements FileOperation {
         @Override
         public void applyTo(FileTable table) {
@@ -69,7 +73,7 @@ public sealed interface FileOperation {
         }
     }
 
-    /** A new name; another file that has it is deleted. */
+    /** Renames a file. Another file that has the new name is deleted. */
     record Rename(FileId file, FileName name) implements FileOperation {
         @Override
         public void applyTo(FileTable table) {
@@ -82,7 +86,10 @@ public sealed interface FileOperation {
         }
     }
 
-    /** The end of a file; its name is free at once, its bytes leave the disk after the next checkpoint. */
+    /**
+     * Deletes a file. Its name is available immediately, and its data is removed from the disk after the next
+     * checkpoint.
+     */
     record Delete(FileId file) implements FileOperation {
         @Override
         public void applyTo(FileTable table) {

@@ -12,7 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 
-/** The live files by name and by id. Changed by the apply thread alone, looked into by all. */
+/** Indexes the live files by name and by id. Only the apply thread modifies the table, and any thread may read it. */
 public final class FileTable {
     private final DataFiles data;
     private final BlockSums blockSums;
@@ -30,27 +30,27 @@ public final class FileTable {
         images.forEach(image -> put(new StoredFile(image, data, blockSums)));
     }
 
-    /** The id that the next created file must have. */
+    /** Returns the id that the next created file must have. */
     public FileId nextId() {
         return nextId;
     }
 
-    /** The id of the file with a name. */
+    /** Returns the id of the file with the given name, if it exists. */
     public Optional<FileId> find(FileName name) {
         return Optional.ofNullable(names.get(name)).map(StoredFile::id);
     }
 
-    /** Its length as applied. */
+    /** Returns the file's length as of the last applied entry. */
     public long length(FileId file) {
         return live(file).length();
     }
 
-    /** Nothing was written at or behind this offset: there are zeros. */
+    /** Returns the offset at and after which nothing was written, so that the file contains only zeros. */
     public long zeroFrom(FileId file) {
         return live(file).zeroFrom();
     }
 
-    /** All names, in order, with their ids: a view of the moment. */
+    /** Returns a sorted snapshot of all names with their ids. */
     public Map<FileName, FileId> names() {
         var view = new TreeMap<FileName, FileId>();
         names.forEach((name, file) -> view.put(name, file.id()));
@@ -133,13 +133,13 @@ public final class FileTable {
         }
     }
 
-    /** From now on the table describes what is on the disk. */
+    /** Marks the end of the replay. From now on, the table describes what is on disk. */
     void redoPassed() {
         files.values().forEach(StoredFile::redoPassed);
         redo = false;
     }
 
-    /** All files in the order of their ids, each copied only if it changed since the last time. */
+    /** Returns images of all files in id order. A file's metadata is copied only if it changed since the last call. */
     List<FileImage> images() {
         var images = new ArrayList<FileImage>(files.size());
         files.values().forEach(file -> images.add(file.image()));
@@ -147,7 +147,7 @@ public final class FileTable {
         return images;
     }
 
-    /** The live files in the order of their ids. */
+    /** Returns the ids of the live files in ascending order. */
     List<FileId> ids() {
         return files.keySet().stream().sorted().toList();
     }

@@ -12,23 +12,23 @@ import java.util.Map;
 import java.util.SortedMap;
 
 /**
- * Files that no replica wrote, as the state of a new group before its first entry. The same files make the same state, wherever and
- * whenever they are read.
+ * Presents files that no replica wrote as the initial state of a new Raft group, before its first entry. The same files
+ * always produce the same state, regardless of where and when they are read.
  */
 public final class FirstState {
     private final Manifest manifest;
     private final Map<FileId, Content> contents = new HashMap<>();
     private final BlockSums blockSums;
 
-    /** The bytes of one file, which stay as they are. */
+    /** The contents of one file, which must not change. */
     public interface Content {
         long length() throws IOException;
 
-        /** Fills the buffer from an offset on. */
+        /** Fills the buffer with the bytes at the given offset. */
         void read(long offset, ByteBuffer into) throws IOException;
     }
 
-    /** Reads all files once, for their checksums. */
+    /** Reads all files once to compute their checksums. */
     public FirstState(SortedMap<FileName, ? extends Content> files) throws IOException {
         var blockBytes = StoreSettings.DEFAULT.blockBytes();
         blockSums = new BlockSums(blockBytes);
@@ -80,17 +80,17 @@ public final class FirstState {
         return true;
     }
 
-    /** What {@link SnapshotImport#begin} makes a replica's files of. */
+    /** Returns the manifest from which {@link SnapshotImport#begin} creates a replica's files. */
     public ByteBuffer manifest() {
         return manifest.encode();
     }
 
-    /** Equal for equal files. */
+    /** Returns a hash of the state, which is equal for equal files. */
     public String hash() {
         return HexFormat.of().formatHex(manifest.hash());
     }
 
-    /** Reads a block again; fails if it is not what it was at first. */
+    /** Reads a block again, and fails if it has changed since its checksum was computed. */
     public ByteBuffer read(SnapshotImport.Block block) throws IOException {
         var image = manifest.files().get((int) (block.file().value() - FileId.FIRST.value()));
         var content = contents.get(block.file());

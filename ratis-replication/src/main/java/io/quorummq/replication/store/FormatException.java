@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.store;
 
-/** An entry or a manifest that this version of the program cannot read: of an unknown version, or malformed. */
+/**
+ * Thrown when this release cannot read a log entry or a manifest, because it is malformed or has an unknown version.
+ */
 public final class FormatException extends RuntimeException {
     FormatException(String message) {
         super(message);

@@ -1,7 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.store;
 
-/** An operation that cannot be, whatever the disk says: the writer of the entry is wrong about the files. Nothing was changed. */
+/**
+ * Thrown when a file operation contradicts the file table, regardless of what is on disk. The writer of the entry had a
+ * wrong view of the files. The operation has changed nothing.
+ */
 final class InvalidOperation extends RuntimeException {
     InvalidOperation(String message) {
         super(message);

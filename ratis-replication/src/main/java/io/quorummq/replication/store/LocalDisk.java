@@ -18,7 +18,10 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A directory of the machine's own file system. Messages and credentials lie there, so only the owner may read what is made. */
+/**
+ * A disk implementation backed by a directory of the local file system. The directory holds messages and credentials,
+ * so everything that is created in it is readable only by its owner.
+ */
 public final class LocalDisk implements Disk {
     private final Path root;
 
@@ -94,9 +97,10 @@ public final class LocalDisk implements Disk {
     }
 
     /**
-     * A {@link FileChannel} closes itself when a thread that uses it is interrupted, and an fsync must not fail for such a reason. So
-     * bytes are written through a {@link RandomAccessFile}, which knows no interrupts; readers, of whom there are many, have a channel of
-     * their own, opened anew when that happens.
+     * A local file that tolerates thread interrupts. A {@link FileChannel} closes itself when a thread that uses it is
+     * interrupted, and an fsync must not fail for that reason. Writes therefore go through a {@link RandomAccessFile},
+     * which ignores interrupts. The many readers share a separate channel, which is reopened when an interrupt closes
+     * it.
      */
     private static final class LocalFile implements DiskFile {
         private final Path path;

@@ -3,9 +3,9 @@ package io.quorummq.replication.store;
 
 import java.nio.ByteBuffer;
 
-/** A place in the log: an index, and the term in which the entry there was written. */
+/** A position in the Raft log: an index, and the term in which the entry at that index was written. */
 public record LogPosition(long term, long index) {
-    /** Before the first entry. */
+    /** The position before the first entry. */
     public static final LogPosition START = new LogPosition(0, -1);
 
     public LogPosition {
@@ -19,7 +19,7 @@ public record LogPosition(long term, long index) {
         return ByteBuffer.allocate(2 * Long.BYTES).putLong(term).putLong(index).array();
     }
 
-    /** The position that an answer of another node begins with. */
+    /** Decodes the position at the start of another node's response. */
     public static LogPosition decode(ByteBuffer in) {
         return new LogPosition(in.getLong(), in.getLong());
     }

@@ -13,8 +13,9 @@ import java.util.TreeMap;
 import java.util.zip.CRC32C;
 
 /**
- * The whole state of a replica at one entry of the log, the bytes of the files aside. Redo up to {@code redoUntil} has to pass
- * before the files are what the table says: more than 0 only where the files were copied from a source that went on meanwhile.
+ * The complete state of a replica at one log entry, except for the file contents. The log must be replayed up to
+ * {@code redoUntil} before the files match the table. That value is greater than 0 only if the files were copied from a
+ * source that kept applying entries during the copy.
  */
 record Manifest(
         LogPosition position,
@@ -52,7 +53,7 @@ record Manifest(
         return out.flip();
     }
 
-    /** Equal on all replicas at the same entry if, and only if, their tables are. */
+    /** Returns a hash that is equal on all replicas at the same entry if and only if their tables are equal. */
     byte[] hash() {
         var state = ByteBuffer.allocate(stateBytes());
         putState(state);
@@ -97,7 +98,10 @@ record Manifest(
         }
     }
 
-    /** Reads the remaining bytes. What is damaged is a {@link DamageException}, an unknown version a {@link FormatException}; both name the source. */
+    /**
+     * Decodes the buffer's remaining bytes. Throws {@link DamageException} if they are damaged and
+     * {@link FormatException} if the version is unknown; both name the source.
+     */
     static Manifest decode(String source, ByteBuffer encoded) {
         var in = encoded.slice();
         if (in.remaining() < FIXED_BYTES + TRAILER_BYTES || in.getInt() != MAGIC) {

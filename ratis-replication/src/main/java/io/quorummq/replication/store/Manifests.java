@@ -8,7 +8,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** The manifests on the disk: the newest two, each complete or absent. */
+/** Manages the manifest files on disk. The newest two are kept, and each is either complete or absent. */
 final class Manifests {
     private static final String PREFIX = "manifest-";
     private static final String TEMPORARY = "manifest.tmp";
@@ -25,7 +25,10 @@ final class Manifests {
         return String.format("%s%020d-%d", PREFIX, position.index(), position.term());
     }
 
-    /** The newest intact one. Damaged ones are passed over and remembered; if there are only damaged ones that is an error. */
+    /**
+     * Returns the newest intact manifest. Damaged manifests are skipped and recorded. Throws if there are only damaged
+     * ones.
+     */
     Optional<Manifest> newest() throws IOException {
         for (String name : newestFirst()) {
             try {
@@ -40,7 +43,7 @@ final class Manifests {
         return Optional.empty();
     }
 
-    /** Manifests that were passed over. */
+    /** Returns the errors of the damaged manifests that were skipped. */
     List<DamageException> damaged() {
         return List.copyOf(damaged);
     }
@@ -68,7 +71,7 @@ final class Manifests {
         disk.fsyncDirectory("");
     }
 
-    /** A whole small file, fsynced; its directory is not. */
+    /** Writes a small file completely and fsyncs it. Its directory is not fsynced. */
     static void write(Disk disk, String path, ByteBuffer bytes) throws IOException {
         try (var file = disk.open(path, true)) {
             file.truncate(0);

@@ -5,7 +5,10 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Re-reads all files against the table, a bounded part per call, round and round. One thread at a time. */
+/**
+ * Verifies all files against the checksums in the file table, a limited amount per call, and starts over after each
+ * round. Only one thread at a time may use an instance.
+ */
 public final class Scrub {
     private final FileTable table;
     private final ByteBuffer buffer;
@@ -18,14 +21,14 @@ public final class Scrub {
         buffer = ByteBuffer.allocate(blockBytes);
     }
 
-    /** What one call has found; after the last block of the last file the next call begins anew. */
+    /** The result of one call. After the last block of the last file, the next call starts a new round. */
     public record Report(long bytesRead, boolean roundFinished, List<DamageException> damage) {
         public Report {
             damage = List.copyOf(damage);
         }
     }
 
-    /** Reads at least one block, and no further one once so many bytes were read. */
+    /** Reads at least one block, and stops once the given number of bytes has been read. */
     public Report run(long bytesMax) {
         var damage = new ArrayList<DamageException>();
         long read = 0;

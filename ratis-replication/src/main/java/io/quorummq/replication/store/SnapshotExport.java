@@ -4,7 +4,10 @@ package io.quorummq.replication.store;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** The source's side of an installation: the newest checkpoint's manifest, and blocks as they are now, which may be later than it. */
+/**
+ * The source side of a snapshot transfer. It provides the manifest of the newest checkpoint and the current contents of
+ * blocks, which may be newer than the manifest.
+ */
 public final class SnapshotExport implements AutoCloseable {
     private final Store store;
     private final Manifest manifest;
@@ -17,21 +20,23 @@ public final class SnapshotExport implements AutoCloseable {
         this.data = data;
     }
 
-    /** The entry whose state the manifest holds: the target redoes the log from the next. */
+    /**
+     * Returns the position of the entry whose state the manifest holds. The target replays the log from the next entry.
+     */
     public LogPosition position() {
         return manifest.position();
     }
 
-    /** What {@link SnapshotImport#begin} takes. */
+    /** Returns the encoded manifest for {@link SnapshotImport#begin}. */
     public ByteBuffer manifest() {
         return manifest.encode();
     }
 
     /**
-     * The block's bytes as they are now, checked; fewer than asked for, or none, if the file was cut or deleted since. To be called
-     * from any thread, while the replica applies.
+     * Returns the current, verified bytes of a block. The result is shorter than requested, or empty, if the file has
+     * since been truncated or deleted. This may be called from any thread while the replica applies entries.
      *
-     * @throws DamageException if this replica's own block is damaged: it must not be sent to anybody
+     * @throws DamageException if this replica's block is damaged, in which case it must not be sent to another node
      */
     public ByteBuffer read(SnapshotImport.Block block) {
         var bytes = ByteBuffer.allocate(manifest.blockBytes());
@@ -40,7 +45,10 @@ public final class SnapshotExport implements AutoCloseable {
         return bytes.position(0).limit(Math.min(present, block.length()));
     }
 
-    /** A file deleted since the manifest: the target will delete it too, so its bytes only have to be there. */
+    /**
+     * Reads, without verification, from a file that was deleted after the manifest was written. The target will delete
+     * it too, so its bytes only need to be present.
+     */
     private int raw(SnapshotImport.Block block, ByteBuffer into) {
         try {
             return data.read(block.file(), (long) block.number() * manifest.blockBytes(), into);
@@ -49,7 +57,10 @@ public final class SnapshotExport implements AutoCloseable {
         }
     }
 
-    /** The last entry whose effects the blocks read so far may hold: to be asked after the last block, for {@link SnapshotImport#complete}. */
+    /**
+     * Returns the index of the last entry whose effects may be in the blocks read so far. Call this after reading the
+     * last block, and pass the result to {@link SnapshotImport#complete}.
+     */
     public long redoUntil() {
         return store.applied().index();
     }

@@ -10,14 +10,15 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The target's side of an installation: builds the files of another replica's checkpoint in a side directory, from its own blocks
- * where they are the same and from the source's where not, and only when all is durable lets them take the place of the old ones.
+ * The target side of a snapshot transfer. It builds the files of another replica's checkpoint in a staging directory,
+ * using local blocks where they are identical and the source's blocks otherwise. The new files replace the old ones
+ * only when all of them are durable.
  *
- * <p>Killed before {@link #complete} has returned, the old state stands; afterwards {@link #rollForward} ends in the new one, however
- * often it is killed itself.
+ * <p>If the process is killed before {@link #complete} has returned, the old state remains. After that,
+ * {@link #rollForward} reaches the new state, no matter how often it is interrupted itself.
  *
- * <p>One thread at a time. A {@link StoreFailure} before {@link #complete} returned, a full disk for one, concerns the side directory
- * only: the caller may {@link #abandon} the import and try again later.
+ * <p>Only one thread at a time may use an instance. A {@link StoreFailure} before {@link #complete} has returned, such
+ * as a full disk, affects only the staging directory; the caller may {@link #abandon} the import and try again later.
  */
 public final class SnapshotImport {
     private static final String SIDE = "import";
@@ -35,14 +36,20 @@ public final class SnapshotImport {
     private final List<FileImage> kept = new ArrayList<>();
     private final Set<Block> missing = new LinkedHashSet<>();
 
-    /** One block of the manifest, with as many bytes as the file has of it there. */
+    /**
+     * Identifies one block of a file in the manifest. The length is the number of bytes that the file has in that
+     * block.
+     */
     public record Block(FileId file, int number, int length) {}
 
-    /** What the local files are doing meanwhile. */
+    /** Whether the local files may change during the import. */
     public enum LocalFiles {
-        /** Nobody applies to them until the import has taken their place: a file that is wholly the same stays where it is. */
+        /**
+         * No entries are applied to the local files until the import has replaced them, so a completely identical file
+         * is left in place.
+         */
         AT_REST,
-        /** A store may still apply older entries to them: everything that is the same is copied. */
+        /** A store may still apply older entries to the local files, so all identical blocks are copied. */
         IN_USE
     }
 
@@ -55,8 +62,8 @@ public final class SnapshotImport {
     }
 
     /**
-     * Goes on from what an earlier attempt has {@linkplain #leave left}, and copies all local blocks that are the same: reads the whole
-     * local store once.
+     * Starts an import, resuming from what an earlier attempt has {@linkplain #leave left}, and copies all identical
+     * local blocks. This reads the whole local store once.
      */
     public static SnapshotImport begin(Disk disk, ByteBuffer manifest, LocalFiles localFiles) {
         var started = new SnapshotImport(disk, Manifest.decode("the source's manifest", manifest));
@@ -88,17 +95,20 @@ public final class SnapshotImport {
         }
     }
 
-    /** The entry whose state will be installed. */
+    /** Returns the position of the entry whose state will be installed. */
     public LogPosition position() {
         return manifest.position();
     }
 
-    /** The blocks that only the source has; shrinks as they are accepted. */
+    /** Returns the blocks that must still be fetched from the source. The list shrinks as blocks are accepted. */
     public List<Block> missing() {
         return List.copyOf(missing);
     }
 
-    /** Accepts a block from the source, in any order. It may hold later bytes than the manifest, or fewer: redo makes it right. */
+    /**
+     * Accepts a block from the source, in any order. The block may be newer or shorter than the manifest describes;
+     * replaying the log corrects that.
+     */
     public void accept(Block block, ByteBuffer bytes) {
         if (bytes.remaining() > block.length()) {
             throw new IllegalArgumentException(block + " was received with too many bytes: " + bytes.remaining());
@@ -109,8 +119,8 @@ public final class SnapshotImport {
     }
 
     /**
-     * Makes all durable and marks it complete; the store must redo the log at least to {@code redoUntil}, see
-     * {@link SnapshotExport#redoUntil}. The next {@link Store#open} finds the new state.
+     * Makes all files durable and marks the import as complete. The store must replay the log at least up to
+     * {@code redoUntil}; see {@link SnapshotExport#redoUntil}. The next {@link Store#open} finds the new state.
      */
     public void complete(long redoUntil) {
         if (!missing.isEmpty()) {
@@ -138,15 +148,18 @@ public final class SnapshotImport {
         }
     }
 
-    /** Ends this attempt before {@link #complete}; the next one need not copy again what has come, whatever its source. The old state stands. */
+    /**
+     * Ends this attempt before {@link #complete}, keeping the received blocks so that the next attempt, from any
+     * source, need not copy them again. The old state remains.
+     */
     public void leave() {
-        // a file that is closed before can lose a write that failed
+        // Fsync first, because closing a file can lose the error of a failed write.
         built.forEach(file -> side.fsync(file.id()));
         side.close();
         local.close();
     }
 
-    /** Drops whatever attempts have left that did not come to their end. */
+    /** Deletes whatever unfinished attempts have left behind. */
     public static void drop(Disk disk) {
         try {
             dropSide(disk);
@@ -155,7 +168,7 @@ public final class SnapshotImport {
         }
     }
 
-    /** Gives up; the old state stands. */
+    /** Aborts the import and deletes its files. The old state remains. */
     public void abandon() {
         side.close();
         local.close();
@@ -163,8 +176,8 @@ public final class SnapshotImport {
     }
 
     /**
-     * Lets a complete import take the place of the old files, and drops an incomplete one. No store may be open. Answers whether the
-     * state is a new one.
+     * Replaces the old files with a complete import, or deletes an incomplete one. No store may be open. Returns
+     * whether the state was replaced.
      */
     static boolean rollForward(Disk disk) throws IOException {
         boolean complete = disk.exists(MARKER);
@@ -201,7 +214,10 @@ public final class SnapshotImport {
         disk.fsyncDirectory(SIDE);
     }
 
-    /** The marker goes first, and durably: it may be there though {@link #complete} failed, and vouches for the rest. */
+    /**
+     * Deletes the staging directory. The completion marker is deleted first, and durably, because it declares the other
+     * files valid and may exist even though {@link #complete} failed.
+     */
     private static void dropSide(Disk disk) throws IOException {
         if (!disk.list(SIDE).isEmpty()) {
             disk.unlink(MARKER);
@@ -217,7 +233,9 @@ public final class SnapshotImport {
         disk.removeDirectory(SIDE);
     }
 
-    /** Files of an earlier attempt that the source has no more, or that may stay where they are. */
+    /**
+     * Deletes staged files of an earlier attempt that the source no longer has, or whose local copy can stay in place.
+     */
     private void dropOthers() throws IOException {
         var wanted = built.stream().map(file -> file.id().toString()).collect(Collectors.toSet());
         for (var name : disk.list(SIDE_DATA)) {
@@ -265,7 +283,10 @@ public final class SnapshotImport {
         }
     }
 
-    /** Afterwards the buffer holds the block. A block that cannot be read is not the same. */
+    /**
+     * Returns whether the block matches the manifest, and leaves its bytes in the buffer. An unreadable block does not
+     * match.
+     */
     private boolean isTheSame(DataFiles files, FileImage file, int block, ByteBuffer buffer) {
         int present = present(file, block);
         buffer.clear().limit(present);

@@ -17,16 +17,17 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The files of one replica: the state machine behind the log.
+ * The files of one replica, which form the state machine behind the Raft log.
  *
- * <p>Threads: {@link #recover}, {@link #apply}, {@link #skip}, {@link #label}, {@link #checkpoint}, {@link #tableHash} and
- * {@link #logCutAfter} belong to the one apply thread. Everything else may be called from any thread.
+ * <p>{@link #recover}, {@link #apply}, {@link #skip}, {@link #label}, {@link #checkpoint}, {@link #tableHash} and
+ * {@link #logCutAfter} must be called on the single apply thread. All other methods may be called from any thread.
  *
- * <p>Applied bytes are in the page cache only. What survives a power cut is the newest finished {@link Checkpoint}; the log from the
- * entry behind it is applied again at the next start, over files that may already hold later bytes.
+ * <p>Applied bytes are only in the page cache. The state that survives a power failure is the newest finished
+ * {@link Checkpoint}. At the next start, the log is replayed from the entry after it, over files that may already
+ * contain newer bytes.
  */
 public final class Store implements AutoCloseable {
-    /** The longest key and the largest value of a label. */
+    /** The maximum size of a label's key. The next constant limits its value. */
     public static final int LABEL_KEY_BYTES_MAX = 255;
 
     public static final int LABEL_VALUE_BYTES_MAX = 1 << 20;
@@ -79,11 +80,11 @@ public final class Store implements AutoCloseable {
     }
 
     /**
-     * Opens the state of the newest intact manifest, after rolling forward an installation that was complete. Bytes cannot be read
-     * before {@link #recover} and the redo it asks for.
+     * Opens the state of the newest intact manifest, after rolling forward a completed snapshot transfer. File contents
+     * cannot be read until {@link #recover} has been called and the replay it requires has finished.
      *
-     * @throws DamageException if there are manifests but none is intact: only an installation helps
-     * @throws FormatException if a newer program wrote them
+     * @throws DamageException if there are manifests but none is intact; only a snapshot transfer can repair that
+     * @throws FormatException if a newer release wrote the manifests
      */
     public static Store open(Disk disk, StoreSettings settings) {
         try {
@@ -91,8 +92,8 @@ public final class Store implements AutoCloseable {
             disk.makeDirectory(DataFiles.DIRECTORY);
             var manifests = new Manifests(disk);
             var newest = manifests.newest();
-            // a process that was killed may have left a manifest whose name is not durable: the log before it may go
-            // from now on
+            // A killed process may have left a manifest whose directory entry is not durable, and the log before it may
+            // be purged from now on.
             disk.fsyncDirectory("");
             var store = new Store(disk, settings, newest, manifests.damaged());
             store.unlinkLeftOvers();
@@ -105,7 +106,7 @@ public final class Store implements AutoCloseable {
     private void unlinkLeftOvers() throws IOException {
         for (String name : disk.list(DataFiles.DIRECTORY)) {
             if (!FILE_NAME.matcher(name).matches()) {
-                continue; // not ours: somebody's editor, a file system's own
+                continue; // This is not one of our files; an editor or the file system may have created it.
             }
             var file = new FileId(Long.parseLong(name));
             if (file.compareTo(table.nextId()) < 0 && !table.has(file)) {
@@ -114,25 +115,30 @@ public final class Store implements AutoCloseable {
         }
     }
 
-    /** Manifests that were damaged and passed over for an older one: to be logged. */
+    /**
+     * Returns the errors of damaged manifests that were skipped in favor of an older one. The caller should log them.
+     */
     public List<DamageException> damagedManifests() {
         return damagedManifests;
     }
 
-    /** The last entry in the files; redo begins at the next. */
+    /** Returns the position of the last entry that was applied to the files. Replay begins at the next entry. */
     public LogPosition applied() {
         return applied;
     }
 
-    /** The last entry that a power cut cannot take away: the log up to it is not needed for recovery. */
+    /**
+     * Returns the position of the last entry that would survive a power failure. The log up to it is not needed for
+     * recovery.
+     */
     public LogPosition checkpointed() {
         var last = durable;
         return last == null ? LogPosition.START : last.position();
     }
 
     /**
-     * Says which entry is the last in the local log: up to there the files may hold effects of entries not yet applied again. To be
-     * called once after opening; reads are possible as soon as that entry has been applied.
+     * Sets the last index of the local log. The files may contain effects of entries up to that index that have not
+     * been replayed yet. Must be called once after opening. Reads are possible as soon as that entry has been applied.
      */
     public void recover(long lastLogIndex) {
         redoUntil = Math.max(redoUntil, lastLogIndex);
@@ -140,25 +146,33 @@ public final class Store implements AutoCloseable {
         passRedo();
     }
 
-    /** The log was cut behind an entry: nothing after it was ever applied, so redo need not wait for more. */
+    /**
+     * Reports that the log was truncated after an index. No later entry was ever applied, so the replay need not wait
+     * for more.
+     */
     public void logCutAfter(long index) {
         redoUntil = Math.min(redoUntil, Math.max(index, copiedUntil));
         passRedo();
     }
 
-    /** Whether bytes cannot be read yet, nor hashed, nor checkpointed. */
+    /**
+     * Returns whether the log is still being replayed, during which the files cannot be read, hashed or checkpointed.
+     */
     public boolean redoing() {
         return redoing;
     }
 
-    /** Why this replica cannot go on: a disk error, or a bug met while applying. The process has to halt. */
+    /**
+     * Returns the reason why this replica cannot continue: a disk error, or a bug encountered while applying an entry.
+     * If there is one, the process must halt.
+     */
     public Optional<Throwable> failure() {
         return Optional.ofNullable(failure);
     }
 
     /**
-     * Applies one committed entry. Positions must rise. What counts is decided by term and sequence alone, alike on every replica;
-     * any exception is the end of this replica.
+     * Applies one committed entry. Positions must increase. Whether the entry takes effect depends only on its term and
+     * sequence number, so every replica decides alike. Any exception makes this replica fail permanently.
      */
     public ApplyResult apply(LogPosition position, Entry entry) {
         return orFail("apply at " + position, position, () -> {
@@ -181,12 +195,15 @@ public final class Store implements AutoCloseable {
         return ApplyResult.APPLIED;
     }
 
-    /** An entry of the log that is not for the files. */
+    /** Advances past a log entry that does not affect the files. */
     public void skip(LogPosition position) {
         orFail("skip to " + position, position, () -> ApplyResult.APPLIED);
     }
 
-    /** An entry that sets a label: bytes that belong to the layers above and are part of the replicated state. Empty bytes remove it. */
+    /**
+     * Applies an entry that sets a label. A label is a value that belongs to the higher layers and is part of the
+     * replicated state. An empty value removes the label.
+     */
     public void label(LogPosition position, String key, ByteBuffer value) {
         int keyBytes = key.getBytes(StandardCharsets.UTF_8).length;
         if (keyBytes > LABEL_KEY_BYTES_MAX || value.remaining() > LABEL_VALUE_BYTES_MAX) {
@@ -209,26 +226,27 @@ public final class Store implements AutoCloseable {
         });
     }
 
-    /** All labels as applied; do not move the buffers' positions. */
+    /** Returns all labels as of the last applied entry. Callers must not move the buffers' positions. */
     public SortedMap<String, ByteBuffer> labels() {
         return labels;
     }
 
-    /** The cluster's clock as of the last applied entry; it never goes backwards. */
+    /** Returns the cluster time as of the last applied entry. It never goes backward. */
     public long clockMillis() {
         return clockMillis;
     }
 
-    /** Names, ids and lengths as applied. */
+    /** Returns the names, ids and lengths of the files as of the last applied entry. */
     public FileTable table() {
         return table;
     }
 
     /**
-     * Fills the buffer with a file's bytes from an offset. The checksum of every block touched is verified first. The caller has
-     * waited for all writes to the range and for any cut of the file; writes elsewhere in the file may go on.
+     * Fills the buffer with a file's bytes at an offset, after verifying the checksum of every block in the range. The
+     * caller must have waited for all writes to the range and for any truncation of the file; writes to other parts of
+     * the file may continue.
      *
-     * @throws DamageException if a block is not what was written; nothing of it is handed out as good
+     * @throws DamageException if a block differs from what was written; none of its bytes are returned as valid
      */
     public void read(FileId file, long offset, ByteBuffer into) {
         requirePassedRedo("read");
@@ -240,25 +258,31 @@ public final class Store implements AutoCloseable {
         }
     }
 
-    /** Hears of each damaged block that a read meets, on the thread that reads. */
+    /** Sets the listener that is called, on the reading thread, for each damaged block that a read finds. */
     public void onDamage(Consumer<DamageException> listener) {
         onDamage = listener;
     }
 
-    /** A new scrub from the beginning. */
+    /** Returns a new scrub that starts at the first file. */
     public Scrub scrub() {
         requirePassedRedo("scrub");
         return new Scrub(table, blockBytes);
     }
 
-    /** Freezes the state of this entry; the costly part, the hashing, happens when asked for, on any thread. */
+    /**
+     * Captures the current state for hashing. The expensive hashing happens when the returned supplier is called, which
+     * may be on any thread.
+     */
     public Supplier<TableHash> tableHash() {
         requirePassedRedo("hash");
         var frozen = freeze();
         return () -> new TableHash(frozen.position(), HexFormat.of().formatHex(frozen.hash()));
     }
 
-    /** Freezes the state of this entry and answers the work that makes it durable, to be done beside the apply thread; one at a time. */
+    /**
+     * Captures the current state and returns the checkpoint that makes it durable, to be run outside the apply thread.
+     * Only one checkpoint may run at a time.
+     */
     public Checkpoint checkpoint() {
         requirePassedRedo("checkpoint");
         requireHealthy();
@@ -274,8 +298,8 @@ public final class Store implements AutoCloseable {
     }
 
     /**
-     * Gives the newest checkpoint to another replica while this one goes on. Until it is closed no deleted file leaves the disk;
-     * the layer above must hold back the log's purge too.
+     * Exports the newest checkpoint to another replica while this one keeps running. Until the export is closed, no
+     * deleted file is removed from the disk. The caller must also hold back purging of the log.
      */
     public SnapshotExport export() {
         requirePassedRedo("export");
@@ -289,7 +313,7 @@ public final class Store implements AutoCloseable {
         }
     }
 
-    /** Closes the files; what was not checkpointed is redone at the next start. */
+    /** Closes the files. Entries after the last checkpoint are replayed at the next start. */
     @Override
     public void close() {
         data.close();
@@ -315,7 +339,7 @@ public final class Store implements AutoCloseable {
         }
     }
 
-    /** Work of a checkpoint, whose failure is the replica's. */
+    /** Runs a checkpoint step. If the step fails, the replica fails permanently. */
     void orFail(String what, Checkpoint.Step work) {
         requireHealthy();
         try {

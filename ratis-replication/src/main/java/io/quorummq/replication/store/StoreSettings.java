@@ -1,9 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.store;
 
-/** How a store is laid out. All replicas of a group must use the same block size; an existing store keeps the one it has. */
+/**
+ * The layout settings of a store. All replicas of a group must use the same block size, and an existing store keeps the
+ * block size that it has.
+ */
 public record StoreSettings(int blockBytes, int openFilesMax) {
-    /** Blocks of 64 KB, at most 512 files open (two descriptors each). */
+    /** The defaults: blocks of 64 KB, and at most 512 open files with two descriptors each. */
     public static final StoreSettings DEFAULT = new StoreSettings(64 << 10, 512);
 
     public StoreSettings {

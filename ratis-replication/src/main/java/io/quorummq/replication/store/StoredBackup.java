@@ -9,13 +9,14 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * The files of a replica that were put aside as a backup, read and checked block by block, for a new group: in it they are the
- * state before its first entry.
+ * Reads a backup of a replica's files, verifying each block, in order to restore it. The files become the state of a
+ * new Raft group before its first entry.
  */
 public final class StoredBackup implements AutoCloseable {
     /**
-     * Where the state of a restored group is said to be. It must be an entry, of which the log of the group begins one later: else
-     * a node that joins could begin with nothing and redo a log that does not tell all, and an empty node could be elected.
+     * The log position assigned to the state of a restored group. It must denote an entry, with the group's log
+     * beginning right after it. Otherwise a joining node could start empty and replay an incomplete history, and an
+     * empty node could be elected.
      */
     public static final LogPosition RESTORED = new LogPosition(1, 1);
 
@@ -34,7 +35,7 @@ public final class StoredBackup implements AutoCloseable {
     }
 
     /**
-     * The newest state there is.
+     * Opens the newest state in the backup.
      *
      * @throws DamageException if there is no intact manifest
      */
@@ -50,14 +51,14 @@ public final class StoredBackup implements AutoCloseable {
         }
     }
 
-    /** The hash of the state, and the entry of the old group's log at which it was that. */
+    /** Returns the hash of the state, with its position in the old group's log. */
     public TableHash hash() {
         return new TableHash(manifest.position(), HexFormat.of().formatHex(manifest.hash()));
     }
 
     /**
-     * The state for {@link SnapshotImport#begin}, as that of a new group in which nobody has written yet; names, ids, bytes, labels
-     * and the clock stay.
+     * Returns the manifest for {@link SnapshotImport#begin}, as the state of a new group to which nothing has been
+     * written yet. Names, ids, contents, labels and the clock are preserved.
      */
     public ByteBuffer restoredManifest() {
         return new Manifest(
@@ -73,9 +74,9 @@ public final class StoredBackup implements AutoCloseable {
     }
 
     /**
-     * The block's bytes.
+     * Returns the bytes of a block.
      *
-     * @throws DamageException if they are not what was put aside
+     * @throws DamageException if they differ from what was backed up
      */
     public ByteBuffer read(SnapshotImport.Block block) {
         var image = images.get(block.file());

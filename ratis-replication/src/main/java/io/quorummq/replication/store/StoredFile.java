@@ -8,16 +8,17 @@ import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One live file: its length and the checksum of each block, kept in step with its bytes.
+ * One live file, with its length and the checksum of each block kept consistent with its contents.
  *
- * <p>Changed by the apply thread alone. Other threads read: they check what they read against the sums without a lock, and only if
- * that fails again under the lock that the apply thread holds while bytes and sums change.
+ * <p>Only the apply thread modifies it. Other threads verify what they read against the checksums without a lock. Only
+ * if that fails do they retry under the lock that the apply thread holds while it changes bytes and checksums.
  *
- * <p>While entries are redone the bytes on the disk may be later than the sums. Sums of appended bytes need not look at the disk and
- * stay right; a block of which other bytes are overwritten becomes <em>unsure</em>, and is summed anew when redo has passed.
+ * <p>While the log is replayed, the bytes on disk may be newer than the checksums. The checksums of appended bytes do
+ * not depend on the disk and stay correct. A block in which existing bytes are overwritten is marked <em>unsure</em>,
+ * and its checksum is recomputed when the replay has finished.
  */
 final class StoredFile {
-    /** The longest file: a million blocks of the default size. */
+    /** The maximum file length: a million blocks of the default size. */
     static final long LENGTH_MAX = 64L << 30;
 
     private final FileId id;
@@ -28,11 +29,14 @@ final class StoredFile {
     private final BitSet unsure = new BitSet();
     private volatile FileName name;
     private volatile long length;
-    /** Perhaps longer than the file, with zeros at the end. */
+    /** The block checksums. The array may be longer than the file needs, padded with zeros. */
     private volatile int[] sums;
 
     private volatile boolean deleted;
-    /** No byte at or behind this offset was ever written since the file was last cut there: they are zeros. */
+    /**
+     * The offset at and after which nothing has been written since the file was last truncated there, so those bytes
+     * are zeros.
+     */
     private volatile long zeroFrom;
 
     private @Nullable FileImage image;
@@ -73,7 +77,10 @@ final class StoredFile {
         return data.path(id) + " (" + name + ")";
     }
 
-    /** The file as it is now; copied only if it has changed since the last time. */
+    /**
+     * Returns an image of the file's current metadata. A new image is created only if the file changed since the last
+     * call.
+     */
     FileImage image() {
         var current = image;
         if (current == null) {
@@ -83,7 +90,7 @@ final class StoredFile {
         return current;
     }
 
-    /** No reader takes what is missing for damage from now on. */
+    /** Marks the file as deleted, so that readers do not mistake missing bytes for damage. */
     void delete() {
         deleted = true;
     }
@@ -166,7 +173,10 @@ final class StoredFile {
         }
     }
 
-    /** Redo has passed: disk and table are at the same entry, so what could not be followed is summed from the disk. */
+    /**
+     * Recomputes the unsure checksums from the disk. Called when the replay has finished, so that the disk and the
+     * table are at the same entry.
+     */
     void redoPassed() {
         synchronized (change) {
             if (unsure.isEmpty()) {
@@ -183,7 +193,10 @@ final class StoredFile {
         }
     }
 
-    /** What the bytes on the disk add to the sum of their block; bytes that are missing count as zeros, so that the sum stays wrong. */
+    /**
+     * Returns the contribution of the bytes on disk to their block's checksum. Missing bytes count as zeros, so that
+     * the checksum stays wrong and the damage is detected.
+     */
     private int onDisk(long from, long to) {
         var old = ByteBuffer.allocate((int) (to - from));
         try {
@@ -194,7 +207,9 @@ final class StoredFile {
         return blockSums.of(old.clear(), inBlock(from));
     }
 
-    /** Fills the buffer from the offset; all blocks that it touches are checked. The whole range must be in the file. */
+    /**
+     * Fills the buffer from the offset, verifying every block in the range. The whole range must lie within the file.
+     */
     void read(long offset, ByteBuffer into) {
         if (offset < 0 || offset + into.remaining() > length) {
             throw new IllegalArgumentException("cannot read " + into.remaining() + " bytes at offset " + offset + " of "
@@ -224,8 +239,8 @@ final class StoredFile {
     }
 
     /**
-     * Reads one whole block, or what the file has of it, to the beginning of a buffer of a block's size, and checks it. Answers how
-     * many bytes that were: 0 if the block or the whole file is gone by now.
+     * Reads and verifies one block, or the part of it that the file has, into the start of a block-sized buffer.
+     * Returns the number of bytes read, or 0 if the block or the file no longer exists.
      */
     int readBlock(int block, ByteBuffer into) {
         try {

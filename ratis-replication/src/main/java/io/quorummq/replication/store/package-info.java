@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** The plain files of one replica: applied from a log, checksummed, recovered; knows neither Raft nor Artemis. */
+/**
+ * Stores one replica's data as plain files, which are updated from a log, checksummed, and recovered after a crash.
+ * This package depends on neither Raft nor Artemis.
+ */
 @NullMarked
 package io.quorummq.replication.store;
 

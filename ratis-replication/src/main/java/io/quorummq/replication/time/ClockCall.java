@@ -3,7 +3,10 @@ package io.quorummq.replication.time;
 
 import java.nio.ByteBuffer;
 
-/** The question of a leader about another member's clock, by which it also tells the time; and the answer. */
+/**
+ * Encodes the request with which the leader queries another member's clock and announces the cluster time, and the
+ * response to it.
+ */
 final class ClockCall {
     private static final int QUESTION_BYTES = 2 * Long.BYTES + 1;
     private static final int ANSWER_BYTES = 2 * Long.BYTES + 1;
@@ -15,9 +18,10 @@ final class ClockCall {
     }
 
     /**
-     * What a leader asks.
+     * The leader's request.
      *
-     * @param tells whether the cluster's time is settled, and is what this says; if not it is only asked for
+     * @param tells whether the cluster time is settled and this request announces it; if false, the leader only
+     *     asks for the time
      */
     record Question(long term, boolean tells, long clusterMillis) {
         byte[] encode() {
@@ -47,7 +51,7 @@ final class ClockCall {
                 .array();
     }
 
-    /** Longer ones come from nodes that say more. */
+    /** Checks the minimum length. Longer messages are accepted, because other releases may send more fields. */
     private static ByteBuffer checked(byte[] bytes, int bytesMin) {
         if (bytes.length < bytesMin) {
             throw new IllegalArgumentException(

@@ -6,13 +6,17 @@ import io.quorummq.replication.peer.PeerService;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 
-/** Answers the leader what the time is here, and hears from it what the cluster's is. */
+/** The peer service that reports this node's clocks to the leader and receives the cluster time from it. */
 public final class ClockService implements PeerService {
     private final String shard;
     private final ClusterClock clock;
     private final LongSupplier currentTerm;
 
-    /** @param currentTerm Raft's on this node; whoever led in an earlier one tells the time no more */
+    /**
+     * Creates the service.
+     *
+     * @param currentTerm supplies this node's Raft term; the time from a leader of an earlier term is ignored
+     */
     public ClockService(String shard, ClusterClock clock, LongSupplier currentTerm) {
         this.shard = shard;
         this.clock = clock;
@@ -32,7 +36,7 @@ public final class ClockService implements PeerService {
         } catch (IllegalArgumentException e) {
             return CompletableFuture.failedFuture(new PeerRefusal(String.valueOf(e.getMessage())));
         }
-        // before the question is heard: what a leader tells is no opinion of ours
+        // Build the response before applying the request, so that the leader's own time is not reported back as ours.
         var answer = new NodeTime(clock.isRunning(), clock.millis(), clock.wallMillis());
         if (question.tells() && question.term() >= currentTerm.getAsLong()) {
             clock.hear(question.clusterMillis());

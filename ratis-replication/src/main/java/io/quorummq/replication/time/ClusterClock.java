@@ -9,11 +9,13 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cluster's time: it continues the time in the log by this node's monotonic clock and never goes backwards.
+ * The cluster time. It continues from the time in the Raft log using this node's monotonic clock, and never goes
+ * backward.
  *
- * <p>While this node leads, the time is drawn towards the wall clocks of the members by at most {@value #SLEW_SECONDS_PER_MINUTE}
- * seconds a minute, so wrong wall clocks cannot make it jump. While another node leads, the entries that are applied tell the time,
- * and the leader itself now and then. Thread-safe.
+ * <p>While this node is the leader, the time is slewed toward the members' wall clocks by at most
+ * {@value #SLEW_SECONDS_PER_MINUTE} seconds per minute, so wrong wall clocks cannot make it jump. While another node is
+ * the leader, the time comes from the applied entries and from the leader's periodic announcements. This class is
+ * thread-safe.
  */
 public final class ClusterClock implements InstantSource {
     static final long SLEW_SECONDS_PER_MINUTE = 3;
@@ -25,18 +27,22 @@ public final class ClusterClock implements InstantSource {
     private long ticksAtBase;
     private long lastMillis;
     private boolean started;
-    /** Whether the log ever told a time; a wall clock's counts for nothing against it. */
+    /** Whether the log has ever supplied a time. A time from the log always overrides one from a wall clock. */
     private boolean heard;
 
     private boolean leading;
-    /** Whether this process has known the cluster's time since it ran, be it from a leader or by a start of its own. */
+    /**
+     * Whether this process has known the cluster time since it started, either from a leader or by establishing it
+     * itself.
+     */
     private boolean running;
 
     private @Nullable Walls walls;
 
     /**
-     * Where the members' wall clocks are, as nanoseconds ahead of this node's monotonic clock: between the two in the middle no
-     * majority wants the time to be later or earlier; an odd number of clocks has one middle.
+     * The median range of the members' wall clocks, as nanoseconds ahead of this node's monotonic clock. Between the
+     * two middle clocks, no majority considers the time too early or too late. With an odd number of clocks, both
+     * bounds are equal.
      */
     record Walls(long lowNanos, long highNanos) {
         Walls {
@@ -52,18 +58,21 @@ public final class ClusterClock implements InstantSource {
         this.nanoTicker = nanoTicker;
     }
 
-    /** Now, never earlier than any answer before it once the cluster's time is known; before that, what the wall clock says. */
+    /**
+     * Returns the current time. Once the cluster time is known, the result is never earlier than a previous one. Before
+     * that, it is the wall clock time.
+     */
     @Override
     public Instant instant() {
         return Instant.ofEpochMilli(millis());
     }
 
-    /** Now, in milliseconds since 1970. */
+    /** Returns the current time in milliseconds since the epoch. */
     @Override
     public synchronized long millis() {
         if (!started) {
-            // not to be remembered: a wall clock that is ahead must not become the cluster's time by having been looked
-            // at
+            // Do not store this value. A wall clock that is ahead must not become the cluster time merely because it
+            // was read.
             return wall.millis();
         }
         var ticks = nanoTicker.getAsLong();
@@ -79,7 +88,10 @@ public final class ClusterClock implements InstantSource {
         return lastMillis;
     }
 
-    /** How far the time is to be drawn; a walk to the nearest of the two in the middle, and none between them. */
+    /**
+     * Returns the correction to slew toward: the distance to the nearer of the two middle wall clocks, or zero if the
+     * time lies between them.
+     */
     private long behindWalls(long time, long ticks) {
         if (walls == null) {
             return 0;
@@ -90,10 +102,12 @@ public final class ClusterClock implements InstantSource {
     }
 
     /**
-     * Hears the time of an entry that was just applied; a leader's own entries, older than its clock, change nothing.
+     * Updates the clock with the time of an entry that was just applied. A leader's own entries are older than its
+     * clock and change nothing.
      *
-     * <p>On a follower a later time is taken over at once. An earlier one mostly means that the entry came late, as the last ones of
-     * a leader that died do: the time runs on, and is only drawn back as slowly as a leader may be drawn by its wall clock.
+     * <p>A follower adopts a later time immediately. An earlier time usually means that the entry arrived late, as the
+     * last entries of a failed leader do. The clock then keeps running and is slewed back only at the rate at which a
+     * leader is slewed toward the wall clocks.
      */
     public synchronized void observe(long logMillis) {
         if (logMillis <= 0) {
@@ -120,14 +134,20 @@ public final class ClusterClock implements InstantSource {
         }
     }
 
-    /** Moves the time forward to at least this, as after a full stop of the cluster, never back; begins here where there is none. */
+    /**
+     * Moves the time forward to at least the given value, as after a full cluster shutdown, but never backward. Starts
+     * the clock at that value if it has no time yet.
+     */
     synchronized void advanceTo(long newMillis) {
         if (!started || newMillis > millis()) {
             startAt(newMillis);
         }
     }
 
-    /** What the leader says the time is: as an entry of its, and from then on the time is known to be running here. */
+    /**
+     * Handles the leader's announcement of the time. It is treated like the time of an entry, and from then on this
+     * node knows the cluster time.
+     */
     synchronized void hear(long leaderMillis) {
         if (!leading) {
             observe(leaderMillis);
@@ -135,46 +155,52 @@ public final class ClusterClock implements InstantSource {
         }
     }
 
-    /** The time is settled: the next leader goes on from it, whatever the wall clocks say. */
+    /** Marks the time as settled, so that the next leader continues from it regardless of the wall clocks. */
     synchronized void settle() {
         running = true;
     }
 
-    /** Whether this process has known the cluster's time, and may go on from it; not so after a restart, before a leader told it. */
+    /**
+     * Returns whether this process knows the cluster time and may continue from it. This is false after a restart until
+     * a leader has announced the time.
+     */
     synchronized boolean isRunning() {
         return running;
     }
 
-    /** From now on, while this node leads, the time is drawn towards these. */
+    /** Sets the wall clock range toward which the time is slewed while this node is the leader. */
     synchronized void drawTowards(Walls members) {
         if (leading) {
-            // what has passed was drawn towards the last ones
+            // Apply the slew for the elapsed time toward the previous range first.
             millis();
             walls = members;
         }
     }
 
-    /** This node's wall clock, as nanoseconds ahead of its monotonic one. */
+    /** Returns this node's wall clock as nanoseconds ahead of its monotonic clock. */
     long wallOffsetNanos() {
         return TimeUnit.MILLISECONDS.toNanos(wall.millis()) - nanoTicker.getAsLong();
     }
 
-    /** What this node's wall clock says. */
+    /** Returns the time of this node's wall clock. */
     long wallMillis() {
         return wall.millis();
     }
 
-    /** How far this node's wall clock is ahead of the cluster's time. */
+    /** Returns how far this node's wall clock is ahead of the cluster time. */
     public synchronized long wallAheadMillis() {
         return wall.millis() - millis();
     }
 
-    /** The same, where the cluster's time is known: not while a node that was started waits for a leader to tell it. */
+    /**
+     * Returns how far this node's wall clock is ahead of the cluster time, or empty while a restarted node is waiting
+     * for a leader to announce the time.
+     */
     public synchronized OptionalLong departureMillis() {
         return running ? OptionalLong.of(wallAheadMillis()) : OptionalLong.empty();
     }
 
-    /** From now on this node gives the time. */
+    /** Makes this node the source of the cluster time. */
     public synchronized void lead() {
         leading = true;
         walls = null;
@@ -182,12 +208,13 @@ public final class ClusterClock implements InstantSource {
             return;
         }
         var ticks = nanoTicker.getAsLong();
-        // a follower that saw a later time than the log's last must not be set back by its own answer
+        // A follower that has returned a time later than the log's last one must not be set back when it becomes the
+        // leader.
         baseNanos = Math.max(baseNanos + Math.max(0, ticks - ticksAtBase), TimeUnit.MILLISECONDS.toNanos(lastMillis));
         ticksAtBase = ticks;
     }
 
-    /** From now on the log gives the time. */
+    /** Makes the Raft log the source of the cluster time. */
     public synchronized void follow() {
         leading = false;
         walls = null;

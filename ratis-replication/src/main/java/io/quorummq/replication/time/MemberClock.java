@@ -5,13 +5,16 @@ import java.util.Collection;
 import java.util.UUID;
 
 /**
- * What a member answered about the time.
+ * A member's response to the leader's clock query.
  *
- * @param wallOffsetNanos its wall clock, as nanoseconds ahead of this node's monotonic one
+ * @param wallOffsetNanos the member's wall clock, as nanoseconds ahead of this node's monotonic clock
  */
 record MemberClock(UUID member, String label, NodeTime time, long wallOffsetNanos) {
 
-    /** Of an even number the two in the middle: between them the cluster's running time has the casting vote. */
+    /**
+     * Returns the median range of the wall clocks. For an even number of clocks these are the two in the middle, and
+     * between them the running cluster time breaks the tie.
+     */
     static ClusterClock.Walls middle(Collection<MemberClock> clocks) {
         var sorted =
                 clocks.stream().mapToLong(MemberClock::wallOffsetNanos).sorted().toArray();

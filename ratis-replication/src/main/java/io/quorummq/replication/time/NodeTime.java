@@ -2,9 +2,9 @@
 package io.quorummq.replication.time;
 
 /**
- * What one member says of the time.
+ * The clock readings that one member reports.
  *
- * @param running whether the cluster's time is known there, since before this question
- * @param clusterMillis that time
+ * @param running whether the member already knew the cluster time before this request
+ * @param clusterMillis the cluster time on that member
  */
 record NodeTime(boolean running, long clusterMillis, long wallMillis) {}

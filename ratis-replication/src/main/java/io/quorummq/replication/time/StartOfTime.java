@@ -6,27 +6,30 @@ import java.util.Comparator;
 import java.util.OptionalLong;
 
 /**
- * Where the cluster's time goes on under a leader that does not know it, since its process was started after the last leader spoke.
+ * Determines where the cluster time resumes under a leader that does not know it, because its process started after the
+ * previous leader's last announcement.
  *
- * <p>If it runs on anywhere, from there: this was a failover. If nowhere, all nodes were stopped, and the time that passed is known
- * to their wall clocks alone.
+ * <p>If the cluster time is still running on any member, this was a failover and the time continues from there.
+ * Otherwise all nodes were stopped, and only their wall clocks know how much time has passed.
  *
- * @param notBefore the time is at least this, beside what the log says; empty where too few members answered
- * @param settled whether no further answer could move it by more than clocks may differ
+ * @param notBefore a lower bound for the time, in addition to the time in the log; empty if too few members
+ *     responded
+ * @param settled whether no further response could move the time by more than the permitted clock skew
  */
 record StartOfTime(OptionalLong notBefore, boolean settled) {
-    /** How far the wall clock of a node may be from the cluster's time, and two wall clocks from each other. */
+    /** The permitted clock skew, both between a node's wall clock and the cluster time and between two wall clocks. */
     static final long DIFFERENCE_MILLIS_MAX = 2_000;
 
     /**
-     * Decides by what this node and those that answered know.
+     * Determines the starting time from the readings of this node and of the members that responded.
      *
-     * <p>By the wall clocks it is the latest time that a majority of <em>all</em> members has reached. With all of three that is
-     * the median, so one wrong clock, ahead or behind, decides nothing. With two of three it is the earlier of both: one of them
-     * may be wrong, nobody can tell which, and a time that is too early delivers late, while one that is too late would deliver
-     * early. The third node can only move it forward, so it is asked for until it answers, or is not needed since two agree.
+     * <p>If only wall clocks are available, the result is the latest time that a majority of <em>all</em> members has
+     * reached. With three of three responses, that is the median, so a single wrong clock has no effect, whether it is
+     * ahead or behind. With two of three, it is the earlier of the two: either may be wrong, and a time that is too
+     * early delivers messages late, while one that is too late would deliver them early. The third node can only move
+     * the time forward, so it is queried until it responds or the other two agree.
      *
-     * @param members how many there are, silent ones included
+     * @param members the number of members, including those that did not respond
      */
     static StartOfTime of(int members, Collection<NodeTime> known) {
         var running = known.stream()
@@ -34,7 +37,7 @@ record StartOfTime(OptionalLong notBefore, boolean settled) {
                 .mapToLong(NodeTime::clusterMillis)
                 .max();
         if (running.isPresent()) {
-            // a process that was paused, or has heard little, is behind; none is ahead
+            // Use the maximum. A process that was paused or has received few updates is behind, but none is ahead.
             return new StartOfTime(running, true);
         }
         var walls = known.stream()
@@ -47,7 +50,7 @@ record StartOfTime(OptionalLong notBefore, boolean settled) {
         }
         var reached = walls.get(majority - 1);
         var silent = Math.max(0, members - walls.size());
-        // if all who are silent were far ahead
+        // The latest possible result, if the clocks of all members that did not respond were far ahead.
         var reachable = silent < majority ? walls.get(majority - 1 - silent) : Long.MAX_VALUE;
         return new StartOfTime(OptionalLong.of(reached), reachable - reached <= DIFFERENCE_MILLIS_MAX);
     }

@@ -24,13 +24,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a leader does for the cluster's time: finds out what it is before it serves, tells it to the other members every other second,
- * and has it drawn towards the wall clocks that they answer.
+ * Maintains the cluster time on the leader. It determines the time before the leader starts serving, announces it to
+ * the other members every two seconds, and slews it toward the wall clocks that they report.
  */
 public final class Timekeeping {
     private static final Logger LOG = LoggerFactory.getLogger(Timekeeping.class);
     private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(2);
-    /** A member that is slower, or has no power, is left out; a leader that does not know the time serves so much later. */
+    /**
+     * The timeout for a member's response. A member that is slower or is powered off is ignored, and a leader that does
+     * not know the time starts serving this much later.
+     */
     private static final Duration ANSWER_MAX = Duration.ofSeconds(1);
 
     private final String shard;
@@ -64,8 +67,9 @@ public final class Timekeeping {
     }
 
     /**
-     * To be called before the new leader's first entry is written; waits for answers only where this process does not know the time.
-     * Whoever is deposed meanwhile changes nothing but its own clock, which the next leader tells otherwise.
+     * Establishes the time for a new leadership. Must be called before the leader's first entry is written. It waits
+     * for responses only if this process does not know the time. A leader that is deposed in the meantime changes only
+     * its own clock, which the next leader corrects.
      */
     void begin(Leadership begun) throws InterruptedException {
         if (!clock.isRunning()) {
@@ -80,7 +84,10 @@ public final class Timekeeping {
         }
     }
 
-    /** To be called now and then, on any node; never blocks. */
+    /**
+     * Queries the members' clocks if this node is the leader and a query is due. Must be called periodically on every
+     * node. Never blocks.
+     */
     public void tick() {
         Leadership now;
         CompletableFuture<List<MemberClock>> answers;
@@ -163,7 +170,7 @@ public final class Timekeeping {
                 clock.wallOffsetNanos());
     }
 
-    /** The answers to one question, to every other member. */
+    /** Sends one clock query to every other member and collects the responses. */
     private final class Answers {
         private final List<MemberClock> answered = new ArrayList<>();
         private final CompletableFuture<List<MemberClock>> all = new CompletableFuture<>();
@@ -199,8 +206,9 @@ public final class Timekeeping {
         }
 
         /**
-         * It looked at its clock somewhere between question and answer, and is taken to have done so just now: a cluster's time
-         * that is behind by the way of an answer makes messages late by so much, one that is ahead makes them early.
+         * Records a response. The member read its clock at some point between request and response, and is assumed to
+         * have read it just now. A cluster time that is behind by the network delay only makes messages late by that
+         * much, whereas one that is ahead would make them early.
          */
         private synchronized void heard(Member member, NodeTime time) {
             answered.add(new MemberClock(
@@ -226,7 +234,10 @@ public final class Timekeeping {
             return all;
         }
 
-        /** All, one to whom the time is running, or as many as have come in time. */
+        /**
+         * Waits until all members have responded, one of them knows the cluster time, or the timeout expires. Returns
+         * the responses received so far.
+         */
         List<MemberClock> awaitEnoughToBegin() throws InterruptedException {
             try {
                 return enough.get(ANSWER_MAX.toMillis(), TimeUnit.MILLISECONDS);

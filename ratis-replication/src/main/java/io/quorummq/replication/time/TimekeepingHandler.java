@@ -4,7 +4,7 @@ package io.quorummq.replication.time;
 import io.quorummq.replication.leadership.Leadership;
 import io.quorummq.replication.leadership.LeadershipHandler;
 
-/** Has a new leader find out what the time is before it serves by it. */
+/** A leadership handler that establishes the cluster time before the new leader starts serving. */
 public final class TimekeepingHandler implements LeadershipHandler {
     private final LeadershipHandler handler;
     private final Timekeeping time;

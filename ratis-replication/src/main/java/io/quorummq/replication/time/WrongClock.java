@@ -15,10 +15,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has a leader whose wall clock is wrong hand over to a member whose clock is right: Artemis' own expiry goes by the wall clock.
+ * Transfers leadership from a leader whose wall clock is wrong to a member whose clock is right, because Artemis' own
+ * message expiry uses the wall clock.
  *
- * <p>The successor's clock must be clearly right, so it finds no reason to hand back; where all are wrong nobody is better and the
- * leader stays. What is left, clocks that change their minds and hand-overs that fail, is bounded by one attempt a minute.
+ * <p>The successor's clock must be well within the limit, so that it has no reason to transfer leadership back. If all
+ * clocks are wrong, no member is better and the leader stays. The remaining cases, such as fluctuating clocks and
+ * failed transfers, are limited to one attempt per minute.
  */
 public final class WrongClock {
     private static final Logger LOG = LoggerFactory.getLogger(WrongClock.class);
@@ -36,12 +38,16 @@ public final class WrongClock {
     private boolean attempted;
     private long attemptedAt;
 
-    /** Hands the leadership over. */
+    /** Transfers leadership to another member. */
     public interface HandOver {
         void to(UUID successor, Duration limit);
     }
 
-    /** @param lags of the other members, as this leader knows them */
+    /**
+     * Creates the monitor.
+     *
+     * @param lags supplies the lag of the other members, as this leader knows it
+     */
     public WrongClock(
             String shard, ClusterClock clock, Supplier<List<Lag>> lags, HandOver leadership, LongSupplier nanoTicker) {
         this.shard = shard;
@@ -51,7 +57,10 @@ public final class WrongClock {
         this.nanoTicker = nanoTicker;
     }
 
-    /** To be called on the leader, with what the members have just answered. */
+    /**
+     * Transfers leadership if this node's clock is wrong. Must be called on the leader with the members' latest
+     * responses.
+     */
     synchronized void check(Collection<MemberClock> clocks) {
         var ahead = clock.wallAheadMillis();
         if (Math.abs(ahead) <= StartOfTime.DIFFERENCE_MILLIS_MAX || attemptedLately()) {
@@ -77,9 +86,10 @@ public final class WrongClock {
     }
 
     /**
-     * The member that lags least of those that answer Raft, have nearly everything, and whose clock is right.
+     * Returns the member with the least lag among those that respond to Raft, have nearly all entries, and have a
+     * correct clock.
      *
-     * @param clusterOffsetNanos the cluster's time, as nanoseconds ahead of this node's monotonic clock
+     * @param clusterOffsetNanos the cluster time, as nanoseconds ahead of this node's monotonic clock
      */
     static Optional<MemberClock> successor(
             Collection<MemberClock> clocks, long clusterOffsetNanos, Collection<Lag> lags) {

@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** The cluster's time: how the log, the leader and the members' wall clocks make one clock that never goes back. */
+/**
+ * Implements the cluster time, which combines the Raft log, the leader and the members' wall clocks into one clock that
+ * never goes backward.
+ */
 @NullMarked
 package io.quorummq.replication.time;
 

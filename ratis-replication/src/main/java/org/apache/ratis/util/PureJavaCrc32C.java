@@ -6,8 +6,9 @@ import java.util.zip.CRC32C;
 import java.util.zip.Checksum;
 
 /**
- * Takes the place of Ratis' class of this name where it comes first on the class path, as in the distribution: the same sums,
- * by the processor's own instruction. Ratis reckons one over every byte of its log, on every node.
+ * Shadows the Ratis class of the same name when it comes first on the class path, as it does in the distribution. It
+ * computes the same checksums with the processor's CRC32C instruction. Ratis checksums every byte of its log on every
+ * node.
  */
 public final class PureJavaCrc32C implements Checksum {
     private final CRC32C sum = new CRC32C();

@@ -1,3 +1,3 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** What takes the place of a class of Ratis' own, under its name. */
+/** Contains a class that shadows the Ratis class of the same name. */
 package org.apache.ratis.util;

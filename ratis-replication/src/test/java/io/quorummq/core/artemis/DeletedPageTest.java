@@ -15,7 +15,10 @@ import org.apache.activemq.artemis.core.paging.PagingStore;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A queue that is deleted has two readers, and what one has consumed is cleaned up under the other. */
+/**
+ * Tests a page that is deleted while it is being read. A queue that is being deleted has two readers, and the pages
+ * that one has consumed are cleaned up while the other still reads them.
+ */
 final class DeletedPageTest {
     private static final long PAGE = 99;
 

@@ -33,7 +33,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A queue is deleted while many send to it: it goes, they are told, and nobody else notices. */
+/**
+ * Tests deleting a queue while many producers send to it: the queue is removed, its producers receive errors, and other
+ * queues are not affected.
+ */
 @Tag("slow")
 final class DeletionUnderLoadTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -116,7 +119,7 @@ final class DeletionUnderLoadTest {
         return stage.toCompletableFuture().get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
     }
 
-    /** Sends until it is refused. */
+    /** Sends repeatedly until a send is rejected. */
     private void sendOn(QueueRecord queue) {
         CompletableFuture<?> answer;
         try {

@@ -16,7 +16,10 @@ import org.apache.activemq.artemis.api.core.SimpleString;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A message that is accepted for a queue is lost if the queue is not there after a crash. */
+/**
+ * Tests that a new queue receives messages only once its binding is durable, because they would be lost if the queue
+ * were missing after a crash.
+ */
 final class NewBindingTest {
     private static final SimpleString ADDRESS = SimpleString.of("before");
 

@@ -16,7 +16,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A backlog is deleted no faster than the disks store that: else all of it would be in the heap at once. */
+/**
+ * Tests that a backlog is deleted no faster than the deletions are stored, because otherwise the whole backlog would be
+ * in the heap at once.
+ */
 @Tag("slow")
 final class PacedDeletionTest {
     private static final int MESSAGES = 2000;
@@ -28,7 +31,7 @@ final class PacedDeletionTest {
             var log = held.log();
             send(held.fixture());
             var queue = held.engine().server().locateQueue(EngineFixture.PAGED);
-            // without a filter the deletion would wait for the log before it reads anything
+            // Without a filter, the deletion would wait for the Raft log before reading anything.
             var all = FilterImpl.createFilter("AMQPriority >= 0");
             log.hold();
             var deletion = new FutureTask<>(() -> queue.deleteMatchingReferences(all));

@@ -20,7 +20,10 @@ import org.apache.activemq.artemis.api.core.SimpleString;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Messages come off a page in its order, whatever of it was stored for good while it was read. */
+/**
+ * Tests that paged messages are delivered in page order, regardless of which of them were committed while the page was
+ * being read.
+ */
 final class PageOrderTest {
     @TempDir
     Path directory;
@@ -44,7 +47,7 @@ final class PageOrderTest {
                 var sent = CompletableFuture.runAsync(() -> send(producer, last));
                 log.awaitHolding();
 
-                queue.resume(); // reads both off their page
+                queue.resume(); // This reads both messages from their page.
                 queue.forceDelivery();
                 awaitWhatIsUnderWay(pages::execute);
                 log.release();

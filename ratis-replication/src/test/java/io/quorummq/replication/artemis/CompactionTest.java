@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A compaction writes whole files into the one log that all senders wait for. */
+/** Tests journal compaction, which writes whole files through the single Raft log that all producers wait for. */
 final class CompactionTest {
     private static final int FILE_BYTES = 10 << 20;
     private static final int RECORDS = 200;

@@ -11,7 +11,7 @@ import java.util.concurrent.RejectedExecutionException;
 import org.apache.activemq.artemis.core.io.IOCallback;
 import org.junit.jupiter.api.Test;
 
-/** Whoever waits for the store is told what became of it where no lock is held that the telling may need. */
+/** Tests that storage callbacks are notified without holding a lock that the callback may need. */
 final class CompletionContextTest {
     private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
     private final List<String> told = new ArrayList<>();

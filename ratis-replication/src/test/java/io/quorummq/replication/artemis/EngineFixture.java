@@ -26,22 +26,22 @@ import org.apache.activemq.artemis.jms.client.ActiveMQXAConnectionFactory;
 import org.apache.qpid.jms.JmsConnectionFactory;
 import org.awaitility.Awaitility;
 
-/** One place where an engine can run over replicated files, always at the same port, and the clients that go there. */
+/** A fixture that runs an engine on replicated files, always on the same port, and creates clients for it. */
 public final class EngineFixture {
-    /** Its address pages from its second message on. */
+    /** A queue whose address starts paging with its second message. */
     public static final String PAGED = "paged";
 
-    /** As above; its queue is there only if somebody makes it. */
+    /** Like {@code PAGED}, but the queue is not created automatically. */
     public static final String PAGED_AND_DECLARED = "paged-and-declared";
 
-    /** As {@link #PAGED}; its queue is one of last values, which has no gate. */
+    /** Like {@link #PAGED}, but a last-value queue, which has no gate. */
     static final String PAGED_LAST_VALUES = "paged-last-values";
 
     static final Credential CREDENTIAL = new Credential("AKIDengine", "secretKeyForTests");
     private static final UUID GROUP = new UUID(0x6a2c_91d4_55e7_4b03L, 0x8f11_2d3e_4a5b_6c7dL);
 
     static {
-        // Other test classes share this JVM: what a thread of theirs dies of is no failure of this one.
+        // Other test classes share this JVM, and uncaught exceptions in their threads must not fail this test.
         Awaitility.doNotCatchUncaughtExceptionsByDefault();
     }
 
@@ -56,13 +56,13 @@ public final class EngineFixture {
         this.port = FreePort.next();
     }
 
-    /** More elements of broker.xml, for the engines made from now on. */
+    /** Sets additional broker.xml elements for the engines created from now on. */
     EngineFixture with(String elements) {
         more = elements;
         return this;
     }
 
-    /** An engine for the leadership that these files belong to; not yet started. */
+    /** Returns an engine, not yet started, for the leadership term that the given files belong to. */
     public EmbeddedArtemis engine(LeaderFiles files) throws IOException {
         return engine(storage(files));
     }
@@ -86,14 +86,14 @@ public final class EngineFixture {
                 FeatureLevel.LATEST);
     }
 
-    /** Ends all connections, as the removal of their credential does, which is there again then. */
+    /** Closes all connections by briefly removing their credential. */
     void endConnections(EmbeddedArtemis engine) {
         isRemoved = true;
         engine.closeConnectionsOf(CREDENTIAL.secretId());
         isRemoved = false;
     }
 
-    /** A started connection that waits for the acknowledgement of every durable message. */
+    /** Returns a started core connection that waits for the acknowledgment of every durable message. */
     public Connection core() throws JMSException {
         return started(new ActiveMQConnectionFactory("tcp://127.0.0.1:" + port + "?callTimeout=60000"));
     }

@@ -8,7 +8,7 @@ import io.quorummq.replication.leadership.WritingLimits;
 import java.nio.file.Path;
 import java.time.Duration;
 
-/** An engine that serves over a log whose commits a test can hold back. */
+/** A running engine on a Raft log whose commits a test can delay. */
 public record HeldEngine(HeldLog log, LeaderFiles files, EngineFixture fixture, EmbeddedArtemis engine)
         implements AutoCloseable {
     private static final long ROOM_WAIT_NANOS = Duration.ofSeconds(10).toNanos();

@@ -18,7 +18,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Which executor a journal uses for what is up to Artemis; another version may ask for them in another order. */
+/**
+ * Verifies which executor a journal uses for which task. Artemis decides this by the order in which it requests
+ * executors, which may change in another version.
+ */
 final class JournalExecutorsTest {
     private static final int FILE_BYTES = 100 * 1024;
 
@@ -72,7 +75,7 @@ final class JournalExecutorsTest {
         }
     }
 
-    /** A record that says which thread wrote it. */
+    /** A journal record that notes which thread encoded it. */
     private final class Seen implements EncodingSupport {
         @Override
         public int getEncodeSize() {

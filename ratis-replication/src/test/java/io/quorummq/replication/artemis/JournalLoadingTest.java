@@ -9,7 +9,7 @@ import org.apache.activemq.artemis.core.persistence.impl.journal.JournalRecordId
 import org.apache.activemq.artemis.utils.collections.SparseArrayLinkedList;
 import org.junit.jupiter.api.Test;
 
-/** What loading a journal costs depends on its live records, not on those that were deleted or rolled back. */
+/** Tests that the memory needed to load a journal depends on its live records, not on deleted or rolled-back ones. */
 final class JournalLoadingTest {
     private static final long MESSAGE_BYTES = JournalFootprint.heapBytes(message(0));
 
@@ -41,7 +41,7 @@ final class JournalLoadingTest {
             loader.deleteRecord(id);
             assertThat(records.size()).isLessThanOrEqualTo(5);
         }
-        loader.updateRecord(message(10)); // of a record that was dropped long ago
+        loader.updateRecord(message(10)); // This updates a record that was dropped long ago.
         loader.prune();
 
         var left = new ArrayList<Long>();

@@ -20,7 +20,10 @@ import org.apache.activemq.artemis.core.persistence.impl.nullpm.NullStorageManag
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** While the file of a page may be there after a crash, so is what was consumed of it. */
+/**
+ * Tests that the record of a page's consumed messages is kept for as long as the page file could reappear after a
+ * crash.
+ */
 final class PageCleanupTest {
     private static final long PAGE = 7;
 
@@ -105,7 +108,7 @@ final class PageCleanupTest {
         return pages;
     }
 
-    /** One that is not started, so that a cleanup ends when it has looked. */
+    /** Returns a paging store that is not started, so that a cleanup ends right after checking that. */
     private PagingStore store() {
         return (PagingStore) Proxy.newProxyInstance(
                 PagingStore.class.getClassLoader(), new Class<?>[] {PagingStore.class}, (proxy, method, arguments) -> {
@@ -121,7 +124,7 @@ final class PageCleanupTest {
                 });
     }
 
-    /** An address with one page, to which something is about to be written. */
+    /** A fake paging store for an address with one page that has a pending write. */
     private static final class WrittenPages {
         private static final int REPLACED_MAX = 10;
 
@@ -151,7 +154,7 @@ final class PageCleanupTest {
             };
         }
 
-        /** Artemis puts another page into the place of the one that it takes away, as long as a write is pending. */
+        /** Mimics Artemis, which replaces a removed page with a new one for as long as a write is pending. */
         private @Nullable Page replacedPage() throws Exception {
             if (++replaced > REPLACED_MAX) {
                 throw new IllegalStateException("pages are made without end");

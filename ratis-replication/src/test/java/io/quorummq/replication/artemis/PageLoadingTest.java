@@ -15,7 +15,10 @@ import org.apache.activemq.artemis.core.paging.PagingStoreFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Everybody waits while the next leader loads the last page of each address. */
+/**
+ * Tests page loading after a failover, during which all clients wait while the new leader loads the last page of each
+ * address.
+ */
 final class PageLoadingTest {
     private final List<String> loaded = new ArrayList<>();
 

@@ -32,7 +32,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What becomes of messages that page, step by step: the test runs the thread of the pages and commits the log. */
+/**
+ * Tests the writing of paged messages step by step. The test runs the paging thread's tasks and commits the Raft log
+ * manually.
+ */
 final class PageWriterTest {
     private static final int CREDIT_BYTES = 100_000;
 
@@ -207,7 +210,7 @@ final class PageWriterTest {
         }
     }
 
-    /** Pages that remember what was written, and a log that commits when it is told. */
+    /** Fake pages that record what was written, with a log that commits on demand. */
     private static final class FakePages implements PageWriter.Pages {
         final ArrayList<Long> written = new ArrayList<>();
         final ArrayDeque<LogCallback> callbacks = new ArrayDeque<>();

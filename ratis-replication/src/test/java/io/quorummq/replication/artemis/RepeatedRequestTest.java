@@ -37,7 +37,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Who repeats what was not answered is told nothing that the log does not hold yet. */
+/** Tests that a client that retries a request is never told an outcome that the Raft log has not committed yet. */
 @Tag("slow")
 @Tag("fault")
 final class RepeatedRequestTest {
@@ -130,7 +130,8 @@ final class RepeatedRequestTest {
                     again.commit();
                 });
 
-                // refused at once or not answered, but not "duplicate", which means that it is there
+                // The retry may be rejected immediately or remain pending, but it must not report "duplicate", which
+                // means that the message is stored.
                 await().during(UNANSWERED)
                         .atMost(UNANSWERED.multipliedBy(10))
                         .until(() -> !repeated.isDone() || isRefusedAsUncertain(repeated));
@@ -229,7 +230,7 @@ final class RepeatedRequestTest {
         }
     }
 
-    /** As a transaction manager does that has waited too long for the first answer. */
+    /** Simulates a transaction manager that has timed out waiting for the first response. */
     @Test
     void aRepeatedPrepareIsAnsweredThoughTheBranchIsRolledBackMeanwhile() throws Exception {
         try (var connection = fixture.xa();
@@ -242,7 +243,8 @@ final class RepeatedRequestTest {
 
             log.hold();
             var forgotten = async(
-                    () -> session.getXAResource().prepare(XID)); // by Artemis' journal, once another end is written
+                    // Artemis' journal forgets this request once another completion of the branch is written.
+                    () -> session.getXAResource().prepare(XID));
             log.awaitHolding();
             var repeated = async(() -> again.getXAResource().prepare(XID));
             assertUnanswered(repeated);
@@ -258,7 +260,7 @@ final class RepeatedRequestTest {
         assertThat(drain(PLAIN)).isEmpty();
     }
 
-    /** As a transaction manager may do that has lost its memory. */
+    /** Simulates a transaction manager that has lost its state. */
     @Test
     void aBranchWhoseEndWasRefusedCanStillBeCommitted() throws Exception {
         try (var connection = fixture.xa();

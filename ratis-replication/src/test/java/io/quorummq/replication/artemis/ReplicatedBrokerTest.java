@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What clients were told, on whatever node they ask next. */
+/** Tests that messages acknowledged to clients are available on whichever node becomes the leader next. */
 @Tag("slow")
 @Tag("fault")
 final class ReplicatedBrokerTest {
@@ -136,7 +136,10 @@ final class ReplicatedBrokerTest {
         }
     }
 
-    /** By queue, what was acknowledged; one more message is in a prepared transaction. */
+    /**
+     * Sends messages of every kind and returns the acknowledged ones by queue. One further message is left in a
+     * prepared transaction.
+     */
     private static List<Sent> sendOfEachKind(EngineFixture clients) throws Exception {
         var sent = new ArrayList<Sent>();
         try (var core = clients.core();
@@ -222,7 +225,10 @@ final class ReplicatedBrokerTest {
         }
     }
 
-    /** Waits for so many, which may be due later, then takes what else is there: the client asks the server for it. */
+    /**
+     * Waits for the given number of messages, which may be delayed, and then receives any others without waiting. For
+     * those, the client queries the server.
+     */
     private static List<String> drain(Connection connection, String queue, int atLeast) throws JMSException {
         var texts = new ArrayList<String>();
         try (var session = connection.createSession();

@@ -37,8 +37,8 @@ import org.apache.activemq.artemis.core.server.NodeManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The files of a group of one, in the data directory of the engine that uses them: the engine's own tests run
- * over it once more.
+ * A storage backed by a single-node Raft group in the engine's data directory. The engine's own tests are run a second
+ * time on top of it.
  */
 public final class SoloStorage implements Storage, AutoCloseable {
     private static final ShardId SHARD = new ShardId("0", new UUID(0x6a2c_91d4_55e7_4b03L, 0x8f11_2d3e_4a5b_6c7dL));

@@ -31,7 +31,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What is written and not committed, and a leadership that ends then. */
+/**
+ * Tests the handling of messages that are written but not yet committed, including when leadership ends in that state.
+ */
 @Tag("slow")
 @Tag("fault")
 final class UncommittedTest {
@@ -197,7 +199,10 @@ final class UncommittedTest {
                 .hasMessageContaining("journal-file-size is 1048576");
     }
 
-    /** What a consumer has seen: three messages, of which it acknowledges none, so that the address goes on paging if it pages. */
+    /**
+     * Returns the live list of messages that a consumer has received. It starts with three, none of which is
+     * acknowledged, so that a paging address keeps paging.
+     */
     private static List<String> withMessagesUnderWay(Connection sending, Session session, Queue queue)
             throws Exception {
         send(sending, queue, FOR_BROWSERS).get(10, TimeUnit.SECONDS);
@@ -240,7 +245,10 @@ final class UncommittedTest {
         });
     }
 
-    /** What a browser sees, in the background: before it says that this was all, it waits for pages that are being written. */
+    /**
+     * Returns the live list of messages that a browser sees. Browsing runs in the background, because the browser waits
+     * for pending page writes before it reports the end of the queue.
+     */
     private static List<String> browse(Connection connection, Queue queue) {
         var seen = new CopyOnWriteArrayList<String>();
         ForkJoinPool.commonPool().execute(() -> {

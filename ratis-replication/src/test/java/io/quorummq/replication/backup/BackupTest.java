@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A backup from a replica that goes on writing, restored as another group. */
+/** Tests taking a backup from a replica that keeps writing, and restoring it as a new Raft group. */
 @Tag("slow")
 @Tag("fault")
 final class BackupTest {
@@ -95,7 +95,7 @@ final class BackupTest {
         }
     }
 
-    /** The credentials are in it. */
+    /** Checks the file permissions, which matter because a backup contains the credentials. */
     private static void assertOnlyTheOwnerCanRead(Path backup) throws IOException {
         try (var paths = Files.walk(backup)) {
             assertThat(paths)
@@ -106,7 +106,10 @@ final class BackupTest {
         }
     }
 
-    /** The log of a restored group begins with nothing: all that the backup brought is in the files alone. */
+    /**
+     * Checks that a new member receives the files. The log of a restored group starts empty, so the backup's data
+     * exists only in the files.
+     */
     private static void assertANewMemberGetsTheFiles(Group restored) throws Exception {
         var joining = restored.cluster.joining("n4", restored.states.of(3));
 
@@ -217,7 +220,7 @@ final class BackupTest {
         assertThat(hashes).hasSize(1);
     }
 
-    /** Three nodes with real files. */
+    /** A cluster of three nodes with real files. */
     private static final class Group implements AutoCloseable {
         final StoreStates states;
         final TestCluster cluster;
@@ -243,7 +246,7 @@ final class BackupTest {
         }
     }
 
-    /** Appends numbers to one file and noise all over another until it is ended. */
+    /** Appends numbers to one file and writes random bytes at random offsets of another, until it is stopped. */
     private static final class Load extends Thread {
         private final LogWriter log;
         private final Acks acks = new Acks();

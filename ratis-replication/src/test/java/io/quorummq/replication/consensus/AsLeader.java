@@ -8,7 +8,7 @@ import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.apache.ratis.util.ProtoUtils;
 
-/** For a test that speaks to a follower's port in the name of its leader. */
+/** Helpers for tests that send Raft requests to a follower's port while posing as its leader. */
 final class AsLeader {
     private AsLeader() {}
 
@@ -18,7 +18,7 @@ final class AsLeader {
                 .build();
     }
 
-    /** What every request begins with. */
+    /** Returns the header with which every request begins. */
     static RaftRpcRequestProto.Builder header(TestCluster.Node leader, TestCluster.Node follower) {
         return header(leader.member, follower);
     }

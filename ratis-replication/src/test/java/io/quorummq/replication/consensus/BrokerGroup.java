@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** A group of nodes in this JVM, on whose leader the engine runs over the replicated files. */
+/** A group of nodes in this JVM whose leader runs the Artemis engine on the replicated files. */
 public final class BrokerGroup implements AutoCloseable {
     private static final Duration ABANDON_MAX = Duration.ofSeconds(20);
 
@@ -42,7 +42,7 @@ public final class BrokerGroup implements AutoCloseable {
         cluster.form();
     }
 
-    /** The node whose engine serves; waits for one. */
+    /** Waits for a node whose engine is serving, and returns it. */
     public Node leader() {
         return of(cluster.leader());
     }
@@ -51,7 +51,7 @@ public final class BrokerGroup implements AutoCloseable {
         return of(cluster.leaderOtherThan(raftOf(old)));
     }
 
-    /** Cuts a node off from all others. */
+    /** Partitions a node from all others. */
     public void isolate(Node node) {
         cluster.isolate(raftOf(node));
     }
@@ -60,12 +60,12 @@ public final class BrokerGroup implements AutoCloseable {
         cluster.heal();
     }
 
-    /** Has a node stop serving in good order, and anybody be elected next. */
+    /** Makes a node stop serving gracefully. Any node may be elected next. */
     public void resign(Node node) throws Exception {
         raftOf(node).raft.leaderRole().resign().get(60, TimeUnit.SECONDS);
     }
 
-    /** Takes the log from all nodes at once and starts them again. */
+    /** Closes the Raft group on all nodes at once, and then reopens it on each. */
     public void restart() throws IOException {
         cluster.closeAll();
         for (var node : cluster.nodes) {
@@ -98,7 +98,7 @@ public final class BrokerGroup implements AutoCloseable {
         cluster.close();
     }
 
-    /** One node: its files, and its engine while it leads. */
+    /** One node, with its files and, while it is the leader, its engine. */
     public static final class Node extends RecordingHandler {
         private final EngineFixture fixture;
         private final StoreState state;
@@ -110,17 +110,17 @@ public final class BrokerGroup implements AutoCloseable {
             state = new StoreState("0", new LocalDisk(directory.resolve("files")), StoreSettings.DEFAULT);
         }
 
-        /** Where its clients go. */
+        /** Returns the fixture through which clients connect to this node. */
         public EngineFixture clients() {
             return fixture;
         }
 
-        /** Its engine, while it leads. */
+        /** Returns the node's engine while it is the leader. */
         public Optional<EmbeddedArtemis> engine() {
             return Optional.ofNullable(engine);
         }
 
-        /** The files as it saw them when it led last. */
+        /** Returns the node's view of the files from its most recent leadership. */
         public LeaderFiles files() {
             var last = files;
             if (last == null) {

@@ -57,7 +57,7 @@ final class ConfigurationFilesTest {
         assertThat(ConfigurationFiles.applied(directory).orElseThrow()).containsExactly(N1, N2);
     }
 
-    /** What Ratis leaves behind when the disk is full: it cuts the file off and puts it into place all the same. */
+    /** Simulates what Ratis leaves behind on a full disk: a truncated file that was moved into place anyway. */
     @Test
     void aConfigurationThatRatisSpoiltIsRestored() throws Exception {
         ConfigurationFiles.makeDurable(directory, configuration(7, N1, N2));

@@ -13,8 +13,8 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /**
- * Three replicas with the product's state machine, files, fence and writer, on simulated disks and a simulated log.
- * {@code -Dquorummq.test.seed=} repeats a run, {@code -Dquorummq.test.simulation.steps=} sets its length.
+ * Runs three replicas with the production state machine, files, fence and log writer on simulated disks and a simulated
+ * Raft log. {@code -Dquorummq.test.seed=} repeats a run, and {@code -Dquorummq.test.simulation.steps=} sets its length.
  */
 final class ConsensusSimulationTest {
     private static final System.Logger LOG = System.getLogger(ConsensusSimulationTest.class.getName());

@@ -12,7 +12,8 @@ import java.util.SplittableRandom;
 import java.util.function.Predicate;
 
 /**
- * Three replicas, a model of what their files must be, and all that can happen to them, one small step at a time, by a seed.
+ * A deterministic simulation of three replicas and a model of their expected files. Each step applies one small action
+ * or fault, chosen from a seed.
  */
 final class ConsensusWorld implements SimulatedRaft.Events {
     static final int SIZE = 3;
@@ -30,7 +31,7 @@ final class ConsensusWorld implements SimulatedRaft.Events {
     private final ArrayDeque<String> lastSteps = new ArrayDeque<>();
     private long steps;
 
-    /** Something that may happen to a replica. */
+    /** An action that may be applied to a replica, with its relative probability. */
     private record Action(String name, int weight, Happening happening) {}
 
     private interface Happening {
@@ -48,7 +49,10 @@ final class ConsensusWorld implements SimulatedRaft.Events {
         replicas.forEach(this::start);
     }
 
-    /** In some worlds faults are rarer than in others: logs grow longer, and more is under way when one comes. */
+    /**
+     * Declares the actions. Faults are rarer in some runs than in others, so that logs grow longer and more work is in
+     * flight when a fault occurs.
+     */
     private void declareActions() {
         int often = 8 << random.nextInt(4);
         alive("write", 13 * often, replica -> replica.broker().write());
@@ -132,7 +136,7 @@ final class ConsensusWorld implements SimulatedRaft.Events {
         return replicas.get(number);
     }
 
-    /** The disks say that they made these paths durable, and do not. */
+    /** Makes the disks report a successful fsync of these paths without performing it. */
     void lieAboutFsync(Predicate<String> paths) {
         replicas.forEach(replica -> replica.disk.lieAboutFsync(paths));
     }
@@ -196,7 +200,10 @@ final class ConsensusWorld implements SimulatedRaft.Events {
         }
     }
 
-    /** No more faults: in the end all replicas have everything, and lose it to no power cut. */
+    /**
+     * Stops injecting faults, and checks that all replicas eventually have all data and keep it through a power
+     * failure.
+     */
     void healAndCheck() throws IOException {
         heal();
         for (var replica : replicas) {
@@ -215,7 +222,7 @@ final class ConsensusWorld implements SimulatedRaft.Events {
             replica.disk.cutPowerAt(Long.MAX_VALUE);
             replica.disk.failAt(Long.MAX_VALUE, "");
             if (replica.isAlive() && replica.disk.hasFailed()) {
-                replica.die(true); // it would learn of what was lost from its next checkpoint
+                replica.die(true); // Otherwise the replica would learn of the lost write only at its next checkpoint.
             }
         }
         for (int round = 0; round < HEALING_ROUNDS_MAX; round++) {
@@ -248,7 +255,7 @@ final class ConsensusWorld implements SimulatedRaft.Events {
         raft.flush(replica.number);
         raft.commit(replica.number);
         while (replica.applyOne()) {
-            // as far as it is committed
+            // Apply all committed entries.
         }
         replica.runCallback();
         replica.runEvent();

@@ -21,14 +21,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What would leave a hole or a stale write in the files, each as a test:
+ * Tests the scenarios that could leave a hole or a stale write in the files:
  *
  * <ol>
- *   <li>an entry held up in a slow thread of this process comes into the log after the node lost the leadership and won it again
- *   <li>Ratis refuses one entry and takes the next
- *   <li>a leader cut off from the others goes on writing while they elect another
- *   <li>an entry of the old leader is overwritten by the new one at the same index
- *   <li>an entry whose reply was lost commits under the next leader
+ *   <li>An entry that is delayed in a slow thread of this process enters the log after the node has lost and
+ *       regained leadership.
+ *   <li>Ratis rejects one entry and accepts the next.
+ *   <li>A leader that is partitioned from the others keeps writing while they elect a new one.
+ *   <li>The new leader overwrites an entry of the old leader at the same index.
+ *   <li>An entry whose reply was lost is committed under the next leader.
  * </ol>
  */
 @Tag("slow")
@@ -65,7 +66,7 @@ final class FencingTest {
             var leader = cluster.leader();
             var leadership = leader.leadership().orElseThrow();
 
-            // sequence 1 was refused and 2 taken
+            // Simulate that sequence number 1 was rejected and 2 was accepted.
             var afterGap = leader.raft
                     .submit(MemoryState.entry(leadership.term(), 2, 666))
                     .get(30, TimeUnit.SECONDS);

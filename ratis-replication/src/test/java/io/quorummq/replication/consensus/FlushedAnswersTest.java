@@ -27,7 +27,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** This test plays the leader, towards one real follower whose log is slow. */
+/**
+ * Tests that entries are acknowledged only once they are on disk. The test acts as the leader of one real follower
+ * whose log is stalled.
+ */
 @Tag("slow")
 @Isolated("holds up the log of every node")
 final class FlushedAnswersTest {
@@ -63,7 +66,7 @@ final class FlushedAnswersTest {
         CodeInjectionForTesting.remove(LOG_WORKER_BEGINS);
     }
 
-    /** After a connection was lost a leader begins at the same entry again, and has more of them by then. */
+    /** After a lost connection, a leader resends from the same entry, and has more entries by then. */
     @Test
     void aLongerRepetitionIsAcknowledgedOnlyWithAllItsEntriesInTheLog() throws Exception {
         var first = new Connection();
@@ -99,7 +102,7 @@ final class FlushedAnswersTest {
                         && second.acknowledged().equals(List.of(1L)));
     }
 
-    /** One stream of the leader, and what the follower answered on it. */
+    /** One append stream from the leader, with the follower's replies on it. */
     private final class Connection {
         private final List<AppendEntriesReplyProto> replies = new CopyOnWriteArrayList<>();
         private final StreamObserver<AppendEntriesRequestProto> requests;
@@ -127,7 +130,7 @@ final class FlushedAnswersTest {
                     .build());
         }
 
-        /** Returns when it was answered: all that came before has been taken in then. */
+        /** Sends a heartbeat and waits for its reply, by which time all earlier requests have been processed. */
         void heartbeat() {
             var before = heartbeats();
             requests.onNext(request().build());

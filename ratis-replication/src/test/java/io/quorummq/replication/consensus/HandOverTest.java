@@ -17,7 +17,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Leadership by force, as Ratis really does it; the sequences that could break it stand in {@code LeaderRoleTest}. */
+/**
+ * Tests forced leadership transfers against real Ratis. The event orders that could break a transfer are tested in
+ * {@code LeaderRoleTest}.
+ */
 @Tag("slow")
 final class HandOverTest {
     @TempDir
@@ -114,7 +117,7 @@ final class HandOverTest {
                     .findFirst()
                     .orElseThrow();
 
-            // which votes, but does not stand
+            // The stopping node still votes, but does not start an election.
             await().atMost(TestCluster.PATIENCE).until(() -> third.leadership().isPresent());
             assertThat(stopping.handler.events).hasSize(2).last().asString().startsWith("hand over ");
         }

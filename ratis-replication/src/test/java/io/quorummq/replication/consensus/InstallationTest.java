@@ -18,7 +18,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Replicas that cannot go on from the log get the files of another one, over sockets, whatever happens meanwhile. */
+/**
+ * Tests that replicas that cannot catch up from the log receive a snapshot from another replica over real sockets,
+ * despite faults during the transfer.
+ */
 @Tag("slow")
 @Tag("fault")
 final class InstallationTest {
@@ -199,7 +202,7 @@ final class InstallationTest {
 
     @Test
     void aNodeThatEndsWhereTheLogBeginsGoesOnFromThere() throws Exception {
-        // only a new term begins a new segment, and no entry before a checkpoint is kept
+        // With these settings, only a new term starts a new segment, and no entry before a checkpoint is retained.
         var settings = TestCluster.settings().withLog(32 << 20, 8 << 10, 0, 1L << 30);
         cluster = replicas.cluster(settings).form();
         var old = cluster.leader();

@@ -53,7 +53,7 @@ final class LateFollowerTest {
         }
     }
 
-    /** The one that has needed a fraction of the other's fsyncs for the same entries. */
+    /** Returns the follower that needed only a fraction of the other's fsyncs for the same entries, if there is one. */
     private Optional<TestCluster.Node> lateOne(TestCluster.Node leader, List<TestCluster.Node> followers)
             throws Exception {
         var before = fsyncs(followers);

@@ -23,7 +23,10 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Who stands for election, and when, by whom the leader is lost to; with calls that end when the test says so. */
+/**
+ * Tests which member starts an election, and when, depending on which members have lost the leader. The test controls
+ * when each peer call ends.
+ */
 final class LeaderWatchTest {
     private final Map<NodeAddress, Node> nodes = new LinkedHashMap<>();
 
@@ -105,7 +108,7 @@ final class LeaderWatchTest {
         return nodes.values().stream().filter(node -> node.stands).toList();
     }
 
-    /** The first one leads. */
+    /** Creates a group whose first node is the leader. */
     private List<Node> group(int size) {
         return group(size, true);
     }

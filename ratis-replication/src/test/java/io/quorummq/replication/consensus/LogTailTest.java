@@ -24,7 +24,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Logs written by Ratis itself, then damaged as a power cut or a bad disk would. */
+/**
+ * Tests the validation of logs that Ratis itself wrote and that were then damaged as by a power failure or a bad disk.
+ */
 @Tag("slow")
 final class LogTailTest {
     private static final int SHORT = 20;
@@ -204,7 +206,7 @@ final class LogTailTest {
         }
     }
 
-    /** Entry 0 is Raft's own, then one entry for each number. */
+    /** Returns a copy of a prepared log. Entry 0 is Raft's own, followed by one entry for each number. */
     private Path copyOf(int entries) throws IOException {
         var log = directory.resolve("log");
         copy(written.resolve("log-" + entries), log);
@@ -244,7 +246,7 @@ final class LogTailTest {
         return segments.get(segments.size() - 1);
     }
 
-    /** Where each entry begins, and where the last one ends. */
+    /** Returns the start offset of each entry, followed by the end offset of the last one. */
     private static List<Integer> entryOffsets(byte[] segment) {
         var offsets = new ArrayList<Integer>();
         var at = 8;

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes come and go while the group works. */
+/** Tests adding, replacing and removing nodes while the Raft group is running. */
 @Tag("slow")
 @Tag("fault")
 final class MembershipTest {
@@ -233,7 +233,7 @@ final class MembershipTest {
         try (var cluster = new TestCluster(directory, 1, TestCluster.settings())) {
             var waiting = cluster.joining("n2", null);
             var before = waiting.raft.membership();
-            // what a leader sends that takes the node for caught up, and dies before it sends the configuration
+            // Simulate a leader that considers the node caught up and dies before it sends the configuration.
             server(waiting)
                     .appendEntries(AppendEntriesRequestProto.newBuilder()
                             .setServerRequest(RaftRpcRequestProto.newBuilder()

@@ -29,9 +29,9 @@ import org.apache.ratis.thirdparty.io.netty.channel.nio.NioEventLoopGroup;
 import org.apache.ratis.thirdparty.io.netty.channel.socket.nio.NioServerSocketChannel;
 
 /**
- * Four peers of one real node. They form a majority without it, so they can elect leaders and commit entries at will, and they obey
- * Raft: a term has at most one leader, whose log contains every committed entry. They may elect the real node, but never acknowledge its
- * entries.
+ * Simulates four peers of one real node. They form a majority without it, so they can elect leaders and commit entries
+ * at will. They obey Raft: a term has at most one leader, whose log contains every committed entry. They may elect the
+ * real node, but never acknowledge its entries.
  */
 final class MockPeers implements AutoCloseable {
     private static final String HOST = "127.0.0.1";
@@ -39,7 +39,7 @@ final class MockPeers implements AutoCloseable {
 
     private final long seed;
 
-    /** Not gRPC's shared threads, which the node blocks while an append waits for the end of an election. */
+    /** A dedicated event loop. The node blocks gRPC's shared threads while an append waits for an election to end. */
     private final EventLoopGroup network = new NioEventLoopGroup(1);
 
     private final Server server;
@@ -88,12 +88,12 @@ final class MockPeers implements AutoCloseable {
         return peers;
     }
 
-    /** The number of vote requests that the node has sent, not counting pre-votes. */
+    /** Returns the number of vote requests that the node has sent, not counting pre-votes. */
     long candidacies() {
         return candidacies.get();
     }
 
-    /** From now on the node stays a candidate until each of its elections times out. */
+    /** Ignores all further vote requests, so that the node stays a candidate until each of its elections times out. */
     void ignoreVoteRequests() {
         ignoresVoteRequests = true;
     }
@@ -138,7 +138,7 @@ final class MockPeers implements AutoCloseable {
         var unused = network.shutdownGracefully();
     }
 
-    /** A mock peer during and after the term that it leads. */
+    /** A mock peer during and after the term in which it is the leader. */
     final class Leader {
         private final Member member;
         private final long term;
@@ -205,13 +205,17 @@ final class MockPeers implements AutoCloseable {
             return new Append(member, term, previous, log, commitIndex);
         }
 
-        /** @param previous null for a heartbeat that names no previous entry */
+        /**
+         * Returns a heartbeat.
+         *
+         * @param previous null for a heartbeat that names no previous entry
+         */
         Append heartbeat(ModelEntry previous) {
             return new Append(member, term, previous, previous, commitIndex);
         }
     }
 
-    /** Receives what the node sends to any of the peers. */
+    /** Receives the requests that the node sends to any of the peers. */
     private final class Service extends RaftServerProtocolServiceImplBase {
         @Override
         public void requestVote(RequestVoteRequestProto request, StreamObserver<RequestVoteReplyProto> replies) {

@@ -13,7 +13,9 @@ import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.ProtoUtils;
 
-/** A log entry that knows its predecessor, and so also stands for the whole log that ends with it. */
+/**
+ * A model of a log entry that links to its predecessor, and therefore also represents the whole log that ends with it.
+ */
 final class ModelEntry {
     private static final ClientId CLIENT = ClientId.randomId();
 
@@ -53,7 +55,7 @@ final class ModelEntry {
         return position.index();
     }
 
-    /** The latest configuration entry in this log. */
+    /** Returns the latest configuration entry in this log. */
     ModelEntry configuration() {
         return configuration;
     }
@@ -62,7 +64,7 @@ final class ModelEntry {
         return configuration.members;
     }
 
-    /** Empty for a configuration entry. */
+    /** Returns the entry's payload, which is empty for a configuration entry. */
     String payload() {
         return members == null ? "entry " + this : "";
     }
@@ -90,7 +92,7 @@ final class ModelEntry {
         return mine;
     }
 
-    /** The comparison that Raft prescribes for votes. */
+    /** Compares two logs in the way that Raft prescribes for votes. */
     boolean isAtLeastAsUpToDateAs(ModelEntry other) {
         return term() == other.term() ? index() >= other.index() : term() > other.term();
     }
@@ -103,7 +105,7 @@ final class ModelEntry {
         return List.copyOf(entries);
     }
 
-    /** Ratis encodes the end of an empty log as term 0 and index 0. */
+    /** Returns the entry's term and index. Ratis encodes the end of an empty log as term 0 and index 0. */
     TermIndexProto termIndex() {
         return TermIndexProto.newBuilder()
                 .setTerm(term())

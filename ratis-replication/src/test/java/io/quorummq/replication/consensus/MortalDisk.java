@@ -10,7 +10,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** A real directory under a process that can die at any step: from then on nothing of it reaches the disk, until it lives again. */
+/**
+ * A disk backed by a real directory that can simulate a process crash at any step. After the crash, no operation
+ * reaches the disk until the disk is revived.
+ */
 final class MortalDisk implements Disk {
     private final LocalDisk disk;
     private volatile boolean dead;
@@ -20,7 +23,7 @@ final class MortalDisk implements Disk {
         disk = new LocalDisk(directory);
     }
 
-    /** Told of each step before it is done, as "write path" and the like. */
+    /** Sets a listener that is called before each step, with a description such as "write path". */
     void onStep(Consumer<String> listener) {
         onStep = listener;
     }

@@ -14,7 +14,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class MovedMembersTest {
-    /** Each word is an answer of DNS, each digit of it an address, and {@code ?} none. */
+    /**
+     * Each word of the history is one DNS response, each digit in it is an IP address, and {@code ?} is a failed
+     * lookup.
+     */
     @ParameterizedTest
     @CsvSource({"1 1, 0", "? 1, 0", "1 ? 1, 0", "12 21, 0", "1 12, 0", "1 2 2, 1", "1 ? 2, 1", "1 12 2, 1"})
     void connectsAnewOnlyWhenAnAddressIsReplaced(String history, int times) {

@@ -11,7 +11,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.UUID;
 
-/** One real node whose other members are {@link MockPeers}. */
+/** A test fixture with one real node whose other group members are {@link MockPeers}. */
 final class NodeAmongMocks implements AutoCloseable {
     private final MockPeers mocks;
     private final CheckedState state;

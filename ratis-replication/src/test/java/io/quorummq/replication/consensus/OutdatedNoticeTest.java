@@ -19,7 +19,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A leader that has missed a follower's answers sends it for files, though it has applied what the leader's log begins with. */
+/**
+ * Tests a leader that has missed a follower's responses and sends it a snapshot notice, although the follower has
+ * already applied the first entry of the leader's log.
+ */
 @Tag("slow")
 final class OutdatedNoticeTest {
     private static final long ANSWER_SECONDS_MAX = 20;

@@ -48,7 +48,7 @@ final class PeerRequests implements AutoCloseable {
     }
 
     /**
-     * The entries of {@code log} after {@code previous}; a heartbeat if there are none.
+     * An append request with the entries of {@code log} after {@code previous}, or a heartbeat if there are none.
      *
      * @param previous null for a heartbeat that names no previous entry
      */
@@ -114,7 +114,11 @@ final class PeerRequests implements AutoCloseable {
                 .getSuccess();
     }
 
-    /** @param configuration null for a notice without one */
+    /**
+     * Sends a snapshot notice.
+     *
+     * @param configuration null for a notice without a configuration
+     */
     InstallSnapshotReplyProto notifySnapshot(Member leader, long term, long firstIndexInLog, ModelEntry configuration)
             throws IOException {
         var request = InstallSnapshotRequestProto.newBuilder()

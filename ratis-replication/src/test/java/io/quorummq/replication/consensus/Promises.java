@@ -19,9 +19,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What three replicas are held to at each step: a replica's files are those of the model at the same entry; what was acknowledged is in
- * them; nothing of an earlier term comes after a later one began; what counts of a term is a beginning of what its one writer sent, each
- * entry once; a term has one leader.
+ * Checks the invariants of the three simulated replicas at every step. A replica's files equal those of the model at
+ * the same entry. Every acknowledged write is in the files. No entry of an earlier term is applied after a later term
+ * has begun. The applied entries of a term are a prefix of what its single writer sent, each applied once. A term has
+ * only one leader.
  */
 final class Promises {
     private static final int TERMS_KEPT = 16;
@@ -35,10 +36,10 @@ final class Promises {
     private final TreeMap<String, Long> counts = new TreeMap<>();
     private @Nullable AssertionError failure;
 
-    /** A file as it was. */
+    /** The ID and contents of a file at one point in time. */
     private record Snapshot(long id, String content) {}
 
-    /** How often what happened. */
+    /** Returns how often each kind of event occurred. */
     Map<String, Long> counts() {
         return counts;
     }
@@ -68,7 +69,9 @@ final class Promises {
         }
     }
 
-    /** The first broken promise ends the run, wherever it was noticed. */
+    /**
+     * Asserts an invariant. The first violation is recorded, so that it ends the run even if the exception is caught.
+     */
     void require(boolean holds, Supplier<String> promise) {
         if (!holds) {
             var broken = new AssertionError(promise.get());
@@ -93,7 +96,10 @@ final class Promises {
         }
     }
 
-    /** Bytes written, and one for each other operation: writes that follow each other become one on their way. */
+    /**
+     * Returns the number of bytes written, plus one for each other operation. Bytes are counted because consecutive
+     * writes are merged before they reach the log.
+     */
     private static long amount(Entry entry) {
         return entry.operations().stream()
                 .mapToLong(operation -> operation instanceof FileOperation.Write write
@@ -114,7 +120,7 @@ final class Promises {
         sent.headMap(oldest).clear();
     }
 
-    /** A writer gives an entry away. */
+    /** Records that a writer has submitted an entry. */
     void sent(ByteBuffer bytes) {
         var entry = Entry.decode(bytes);
         var before = sent.computeIfAbsent(entry.term(), term -> new ArrayList<>());
@@ -129,18 +135,18 @@ final class Promises {
         require(leaderships.add(term), () -> "term " + term + " has a second leader");
     }
 
-    /** The files as a new leader finds them. */
+    /** Checks the files that a new leader finds at the start of its term. */
     void checkBeginning(long term, Store store) {
         var expected = beginnings.get(term);
         if (expected == null) {
-            return; // long over
+            return; // The term ended so long ago that it is no longer tracked.
         }
         var found = new TreeMap<String, Snapshot>();
         names(store).forEach((name, id) -> found.put(name, new Snapshot(id, Arrays.toString(bytes(store, id)))));
         require(found.equals(expected), () -> "the leader of term " + term + " begins with other files");
     }
 
-    /** So much of what a term wrote, measured as in {@link #amount}. */
+    /** Checks that the acknowledged writes of a term, measured as in {@link #amount}, have been applied. */
     void acknowledged(long term, long amount) {
         count("acknowledgements", true);
         long there = applied.getOrDefault(term, 0L);

@@ -7,12 +7,12 @@ import java.util.concurrent.AbstractExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
-/** A thread whose tasks are done when the test says so. */
+/** An executor that runs its tasks only when the test tells it to. */
 final class QueuedTasks extends AbstractExecutorService {
     private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
     private boolean shutdown;
 
-    /** Does the oldest one, if there is one. */
+    /** Runs the oldest task, if there is one, and returns whether it did. */
     boolean runOne() {
         var next = tasks.poll();
         if (next != null) {
@@ -21,7 +21,7 @@ final class QueuedTasks extends AbstractExecutorService {
         return next != null;
     }
 
-    /** The process is gone. */
+    /** Discards all tasks, as if the process had died. */
     void drop() {
         shutdown = true;
         tasks.clear();
@@ -58,11 +58,11 @@ final class QueuedTasks extends AbstractExecutorService {
         return shutdown && tasks.isEmpty();
     }
 
-    /** What waits is done meanwhile, as by the thread that this stands for. */
+    /** Runs the queued tasks, as the simulated thread would while the caller waits. */
     @Override
     public boolean awaitTermination(long timeout, TimeUnit unit) {
         while (runOne()) {
-            // each may add another
+            // Each task may enqueue another one.
         }
         return true;
     }

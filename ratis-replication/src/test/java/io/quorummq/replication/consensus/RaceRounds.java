@@ -23,9 +23,15 @@ import java.util.concurrent.locks.LockSupport;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 
-/** Plays rounds against one node. In each round an append races with one or two other requests, and the checker verifies the outcome. */
+/**
+ * Runs rounds of racing Raft requests against one node. In each round, an append races with one or two other requests,
+ * and the checker verifies the outcome.
+ */
 final class RaceRounds {
-    /** The node's own timer takes part only right after a start, because the node lengthens the timeout as terms go by. */
+    /**
+     * The node's election timeout. Its timer fires only right after a start, because the node lengthens the timeout as
+     * terms go by.
+     */
     static final Duration ELECTION_TIMEOUT = Duration.ofMillis(200);
 
     private static final int ROUNDS_PER_RESTART = 250;
@@ -49,14 +55,18 @@ final class RaceRounds {
     private Leader leader;
     private boolean justStarted = true;
 
-    /** Sends a request, reports the reply to the checker and returns the outcome in a word. */
+    /** Sends a request, reports the reply to the checker, and returns the outcome as a single word. */
     private interface Action {
         String run() throws IOException;
     }
 
     private record Step(String kind, String details, Action action) {}
 
-    /** @param counts receives how often each kind of request had each outcome */
+    /**
+     * Creates the rounds for one node.
+     *
+     * @param counts receives how often each kind of request had each outcome
+     */
     RaceRounds(NodeAmongMocks node, long seed, ExecutorService threads, Map<String, Long> counts) {
         this.node = node;
         this.threads = threads;
@@ -128,7 +138,7 @@ final class RaceRounds {
         }
     }
 
-    /** The new leader may lack uncommitted entries of the node, or have entries that the node lacks. */
+    /** Elects a new leader, which may lack uncommitted entries of the node or have entries that the node lacks. */
     private Leader elect() {
         var log = oneIn(3) ? leader.log() : seen.log();
         return mocks.elect(anyPeer(), seen.term(), log.upTo(log.index() - (oneIn(3) ? 1 + random.nextInt(2) : 0)));
@@ -261,7 +271,10 @@ final class RaceRounds {
         }
     }
 
-    /** Only here may a notice start a snapshot transfer, because the node then rejects entries until it is restarted. */
+    /**
+     * Races the steps with a restart of the node. Only here may a notice start a snapshot transfer, because the node
+     * then rejects entries until it is restarted.
+     */
     private void raceWithRestart(List<Step> steps) throws Exception {
         if (random.nextBoolean()) {
             steps.add(notice(leader, leader.log().index() + 1));
@@ -313,7 +326,10 @@ final class RaceRounds {
         }
     }
 
-    /** Applying the whole log shows every entry to the checker, and shows that the node is not stuck. */
+    /**
+     * Returns whether the node has applied the whole log. That shows every entry to the checker and proves that the
+     * node is not stuck.
+     */
     private boolean appliesEverything() throws Exception {
         replaceDeposedLeader();
         if (leader.log().term() != leader.term()) {

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Three nodes over real sockets: what the log promises while nodes come and go. */
+/** Tests the guarantees of the Raft log with up to three nodes over real sockets, while nodes stop and restart. */
 @Tag("slow")
 final class RaftMemberTest {
     @TempDir

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Raft and our own calls on one port, in the clear and over TLS. */
+/** Tests Raft and peer service calls on a shared port, both unencrypted and over TLS. */
 @Tag("slow")
 final class RaftPortTest {
     private static final Duration LIMIT = Duration.ofSeconds(20);

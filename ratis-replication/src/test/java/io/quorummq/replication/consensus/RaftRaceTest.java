@@ -29,8 +29,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /**
- * Mock peers race Raft requests against real nodes. {@code -Dquorummq.test.race.rounds=} sets the length of the run. The seed fixes
- * the random choices, but not the scheduling of threads.
+ * Races Raft requests from mock peers against real nodes. {@code -Dquorummq.test.race.rounds=} sets the length of the
+ * run. The seed fixes the random choices, but not the scheduling of threads.
  */
 @Tag("slow")
 @Isolated("changes the log level")
@@ -65,7 +65,7 @@ final class RaftRaceTest {
         LOG.log(INFO, "Outcomes: {0}", counts);
     }
 
-    /** Each round has its own time limit. */
+    /** The overall timeout is effectively disabled, because each round has its own time limit. */
     @Test
     @Timeout(value = 1, unit = TimeUnit.DAYS)
     void aNodeObeysRaftWhateverTheOrderOfRequests() throws Exception {

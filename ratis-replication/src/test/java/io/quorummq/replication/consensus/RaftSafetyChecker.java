@@ -11,10 +11,11 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Checks what one node says and does against the obligations from which Raft's safety properties follow.
+ * Checks one node's messages and actions against the rules from which Raft's safety properties follow.
  *
- * <p>The requests of a round overlap, so they may be reported in any order and from any thread. Terms supply the order: an append of
- * one term must have taken effect before a vote in a later term. {@link #endRound} throws if any rule was violated.
+ * <p>The requests of a round overlap, so they may be reported in any order and from any thread. Terms supply the order:
+ * an append of one term must have taken effect before a vote in a later term. {@link #endRound} throws if any rule was
+ * violated.
  */
 final class RaftSafetyChecker {
     private static final int ACKNOWLEDGEMENTS_KEPT = 16;
@@ -42,7 +43,7 @@ final class RaftSafetyChecker {
         written.put(emptyLog.position(), emptyLog);
     }
 
-    /** A leader has created this entry. */
+    /** Records that a leader has created this entry. */
     synchronized ModelEntry written(ModelEntry entry) {
         written.put(entry.position(), entry);
         return entry;
@@ -63,7 +64,7 @@ final class RaftSafetyChecker {
         committed = log;
     }
 
-    /** The node has accepted a request of this round. */
+    /** Records that the node has accepted a request in this round. */
     synchronized void accepted(long term) {
         if (term < termBeforeRound) {
             violations.add("election safety: the node accepted term " + term + " after term " + termBeforeRound);
@@ -77,17 +78,17 @@ final class RaftSafetyChecker {
         mayHaveAppended(term, log);
     }
 
-    /** An append failed without a reply. */
+    /** Records an append that failed without a reply, and may therefore have taken effect. */
     synchronized void mayHaveAppended(long term, ModelEntry log) {
         possibleAppends.add(new Claim(term, log));
     }
 
-    /** A snapshot notice may have given the node this configuration ahead of its log. */
+    /** Records that a snapshot notice may have given the node this configuration ahead of its log. */
     synchronized void mayHaveAdopted(ModelEntry configuration) {
         noticedConfigurations.add(configuration);
     }
 
-    /** The node has voted for another candidate or for itself. */
+    /** Records that the node has voted for another candidate or for itself. */
     synchronized void voted(long term, String candidate, ModelEntry candidateLog) {
         var first = candidateByTerm.putIfAbsent(term, candidate);
         if (first != null && !first.equals(candidate)) {
@@ -100,12 +101,12 @@ final class RaftSafetyChecker {
         preVotes.add(candidateLog);
     }
 
-    /** A majority has voted for the node. */
+    /** Records that a majority has voted for the node. */
     synchronized void elected(long term) {
         termsWon.add(term);
     }
 
-    /** The node has sent an append as the leader. */
+    /** Records that the node has sent an append as the leader. */
     synchronized void led(long term) {
         if (!termsWon.contains(term)) {
             violations.add("election safety: the node acted as the leader of term " + term + " without a majority");
@@ -122,7 +123,7 @@ final class RaftSafetyChecker {
         }
     }
 
-    /** Takes the state of the node after all requests of a round have finished, and returns its log. */
+    /** Checks the state of the node after all requests of a round have finished, and returns its log. */
     synchronized ModelEntry endRound(long term, LogPosition lastEntry, List<Member> members) {
         var log = logEndingAt(lastEntry);
         if (term < highestAcceptedTerm) {
@@ -146,7 +147,10 @@ final class RaftSafetyChecker {
         return log;
     }
 
-    /** A pre-vote does not change the term, so it may precede any acknowledgement of its own round. */
+    /**
+     * Checks pre-votes against earlier rounds only. A pre-vote does not change the term, so it may precede any
+     * acknowledgement of its own round.
+     */
     private void checkPreVotes() {
         for (var candidateLog : preVotes) {
             for (var acknowledged : earlierAcknowledgements) {

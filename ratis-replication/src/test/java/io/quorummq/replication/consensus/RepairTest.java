@@ -21,12 +21,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Replicas whose files are damaged get those of another one, before they lead or take part again. */
+/**
+ * Tests that a replica with damaged files receives a snapshot from another replica before it becomes the leader or
+ * participates again.
+ */
 @Tag("slow")
 @Tag("fault")
 final class RepairTest {
     private static final Duration PATIENCE = StoredReplicas.PATIENCE;
-    /** Somebody who has not answered for so long gets one heartbeat a second. */
+    /** A follower that has not responded for this long gets only one heartbeat per second. */
     private static final Duration SELDOM_ASKED = Duration.ofSeconds(4);
 
     @TempDir

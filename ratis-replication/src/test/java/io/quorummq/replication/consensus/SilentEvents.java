@@ -5,7 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.jspecify.annotations.Nullable;
 
-/** For tests that listen to some of the events only. */
+/** A listener that ignores all group events, as a base class for tests that need only some of them. */
 class SilentEvents implements GroupEvents {
     @Override
     public void ready(long term) {}

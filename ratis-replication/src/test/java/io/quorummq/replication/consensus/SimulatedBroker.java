@@ -15,7 +15,10 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** Stands for the broker: writes files through the leader's view while its node leads, and hears what became of each operation. */
+/**
+ * Simulates the broker. While its node is the leader, it writes files through the leader's view and checks the outcome
+ * of each operation.
+ */
 final class SimulatedBroker implements LeadershipHandler {
     private static final int FILES_MAX = 8;
     private static final int FILE_BYTES_MAX = 300;
@@ -61,7 +64,7 @@ final class SimulatedBroker implements LeadershipHandler {
         files = null;
     }
 
-    /** One operation, if this is the leader as far as it knows. */
+    /** Performs one random operation if this node believes that it is the leader. */
     void write() throws IOException {
         var now = files;
         var current = leadership;
@@ -77,7 +80,7 @@ final class SimulatedBroker implements LeadershipHandler {
                 public void committed() {
                     world.promises().acknowledged(term, amount);
                     if (leadership != current) {
-                        // the last ones of one term may come when this node leads again
+                        // The last callbacks of a term may arrive after this node has become the leader again.
                         return;
                     }
                     world.promises().require(amount >= heard, () -> "callbacks of term " + term + " out of order");
@@ -138,7 +141,7 @@ final class SimulatedBroker implements LeadershipHandler {
         appended += length;
     }
 
-    /** Reads a whole file, if all that this leader wrote was heard of. */
+    /** Reads and checks a whole file, provided that all of this leader's writes have been acknowledged. */
     void read() throws IOException {
         var now = files;
         var current = leadership;

@@ -10,14 +10,18 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** The files of another replica on their way to this one, a bit at a time. */
+/** Simulates a snapshot transfer from another replica to this one, one step at a time. */
 final class SimulatedInstallation {
     private final ConsensusWorld world;
     private final SimulatedReplica target;
     private final RandomGenerator random;
     private @Nullable Copy copy;
 
-    /** @param source the process that sends */
+    /**
+     * A transfer in progress.
+     *
+     * @param source the process that sends the snapshot
+     */
     private record Copy(
             Object source, SnapshotExport export, SnapshotImport files, List<SnapshotImport.Block> missing) {}
 
@@ -32,10 +36,11 @@ final class SimulatedInstallation {
     }
 
     /**
-     * Begins where an installation is needed, copies a block, or ends.
+     * Performs one step: starts a transfer if one is needed, copies a block, or finishes.
      *
-     * @param neededFrom the first entry that the log of another replica has, and this one lacks; negative: none is needed
-     * @return whether all is there and the part in the group has to be opened anew
+     * @param neededFrom the first index in the other replica's log, which this replica's log does not reach;
+     *     negative if no transfer is needed
+     * @return whether the transfer is complete, so that the Raft group must be reopened
      */
     boolean goOn(SimulatedReplica source, long neededFrom) {
         try {
@@ -95,7 +100,7 @@ final class SimulatedInstallation {
         }
     }
 
-    /** What was copied is left as it is, as by a process that dies. */
+    /** Leaves the copied data as it is, as a crashing process would. */
     void forget() {
         if (copy != null) {
             copy.export().close();

@@ -11,8 +11,9 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A Raft group without sockets or threads: terms, votes, logs and commits as the paper has them, where a message arrives at once or
- * never. As in Ratis an entry is flushed on a member before it is committed there, and a leader begins its term with an entry of its own.
+ * Simulates a Raft group without sockets or threads. Terms, votes, logs and commits follow the Raft paper, and a
+ * message arrives either immediately or never. As in Ratis, an entry is flushed on a member before it is committed
+ * there, and a leader starts its term with an entry of its own.
  */
 final class SimulatedRaft {
     private final RandomGenerator random;
@@ -20,19 +21,19 @@ final class SimulatedRaft {
     private final List<Member> members = new ArrayList<>();
     private final List<Logged> committed = new ArrayList<>();
 
-    /** What of it the members' processes hear. */
+    /** Receives the events that the members' processes need to know about. */
     interface Events {
-        /** Comes while the term is still the one that ends. */
+        /** Called when a member loses leadership, while its term is still the one that is ending. */
         void lost(int member);
 
-        /** An entry is committed for the first time. */
+        /** Called when an entry is committed for the first time. */
         void committed(long index, Logged entry);
     }
 
-    /** An entry of the log; with no bytes the one that begins a term. */
+    /** A log entry. An entry without bytes is the one that starts a term. */
     record Logged(long term, @Nullable ByteBuffer bytes) {}
 
-    /** What one member has on its disk and in its memory. */
+    /** The persistent and in-memory Raft state of one member. */
     static final class Member {
         private final List<Logged> entries = new ArrayList<>();
         private long first;
@@ -65,7 +66,7 @@ final class SimulatedRaft {
             return leads;
         }
 
-        /** The first entry that a leader has, where this member would need one before; else -1. */
+        /** Returns the first index in the leader's log if this member needs an earlier entry, or -1 otherwise. */
         long neededFrom() {
             return neededFrom;
         }
@@ -121,7 +122,7 @@ final class SimulatedRaft {
                 .toString();
     }
 
-    /** Whether it was elected: each of the others may have been reached or not. */
+    /** Holds an election and returns whether the candidate won. Each of the other members may or may not be reached. */
     boolean elect(int number, boolean allReachable) {
         var candidate = members.get(number);
         if (!candidate.alive || candidate.leads || candidate.cutOff) {
@@ -150,7 +151,7 @@ final class SimulatedRaft {
         return true;
     }
 
-    /** Answers where the entry stands in the leader's log. */
+    /** Appends an entry to the leader's log and returns its index. */
     long append(int leader, ByteBuffer bytes) {
         var member = members.get(leader);
         if (!member.leads) {
@@ -160,7 +161,7 @@ final class SimulatedRaft {
         return member.last();
     }
 
-    /** Whether no message reaches it or leaves it. */
+    /** Sets whether the member is partitioned, so that it neither sends nor receives messages. */
     void setCutOff(int number, boolean cutOff) {
         members.get(number).cutOff = cutOff;
     }
@@ -178,7 +179,7 @@ final class SimulatedRaft {
         member.term = term;
     }
 
-    /** One message with so many entries at most. */
+    /** Delivers one append request with at most the given number of entries. */
     void replicate(int from, int to, int entriesMax) {
         var leader = members.get(from);
         var follower = members.get(to);
@@ -221,7 +222,7 @@ final class SimulatedRaft {
         }
     }
 
-    /** The leader finds out what a majority has flushed. */
+    /** Advances the leader's commit index to what a majority has flushed. */
     void commit(int number) {
         var leader = members.get(number);
         if (!leader.leads || !leader.alive) {
@@ -260,7 +261,7 @@ final class SimulatedRaft {
         }
     }
 
-    /** The process is gone, and after a power cut with it a part of what was not flushed. */
+    /** Crashes the member's process. A power failure also loses part of what was not flushed. */
     void crash(int number, boolean powerCut) {
         var member = members.get(number);
         member.alive = false;
@@ -271,7 +272,9 @@ final class SimulatedRaft {
         }
     }
 
-    /** It runs again, with its files at this entry, and without its log if that does not go on from there. */
+    /**
+     * Restarts the member with its files at the given entry. Its log is discarded if it does not continue from there.
+     */
     void start(int number, long applied, long appliedTerm, boolean logIsOver) {
         var member = members.get(number);
         member.alive = true;
@@ -284,7 +287,7 @@ final class SimulatedRaft {
         member.flushed = member.last();
     }
 
-    /** Lets entries up to this one go. */
+    /** Purges the entries up to the given index. */
     void purge(int number, long index) {
         var member = members.get(number);
         long until = Math.min(index, member.last());

@@ -38,8 +38,8 @@ import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One process of a simulated cluster: the product's state machine, files, leadership and writer over a simulated disk and a
- * simulated Raft, wired as a node wires them, with the test in the place of every thread.
+ * One process of a simulated cluster. It wires the production state machine, files, leader role and log writer as a
+ * node does, on top of a simulated disk and a simulated Raft group. The test takes the place of every thread.
  */
 final class SimulatedReplica implements LogSink, Ballot {
     static final StoreSettings SETTINGS = new StoreSettings(64, 3);
@@ -55,7 +55,7 @@ final class SimulatedReplica implements LogSink, Ballot {
     private final SimulatedInstallation installation;
     private boolean beside;
 
-    /** What is lost with the process. */
+    /** The in-memory state that is lost when the process dies. */
     private final class Life extends SilentEvents {
         final List<QueuedTasks> threads = new ArrayList<>();
         final QueuedTasks callbacks = thread();
@@ -122,10 +122,10 @@ final class SimulatedReplica implements LogSink, Ballot {
         }
     }
 
-    /** An entry on its way to the log. */
+    /** An entry whose arrival in the log is delayed. */
     private record Late(ByteBuffer entry, CompletableFuture<Outcome> reply) {}
 
-    /** The process has ended itself. */
+    /** Thrown to simulate that the process has halted itself. */
     static final class Halted extends Error {
         private static final long serialVersionUID = 1L;
 
@@ -142,7 +142,7 @@ final class SimulatedReplica implements LogSink, Ballot {
 
         @Override
         public synchronized void start() {
-            // the world submits in its place
+            // The simulation submits entries in place of this thread.
         }
     }
 
@@ -163,19 +163,19 @@ final class SimulatedReplica implements LogSink, Ballot {
         return process != null;
     }
 
-    /** Whether the process cannot go on, for its disk or by its own decision. */
+    /** Returns whether the process cannot continue, because of its disk or because it halted itself. */
     boolean hasEnded() {
         return process != null && (process.halted != null || !process.opened || disk.isDead());
     }
 
-    /** Why it ended, where no fault was injected. */
+    /** Returns the reason why the process halted, if no injected fault explains it. */
     Optional<String> unexplainedEnd() {
         return disk.isDead() || disk.hasFailed() || process == null
                 ? Optional.empty()
                 : Optional.ofNullable(process.halted);
     }
 
-    /** The files of a process that runs and has passed its redo. */
+    /** Returns the store if the process is running and has finished replaying its log. */
     Optional<Store> files() {
         return process == null || process.state.store().redoing()
                 ? Optional.empty()
@@ -190,7 +190,7 @@ final class SimulatedReplica implements LogSink, Ballot {
         return broker;
     }
 
-    /** The process begins: files first, then the log. */
+    /** Starts the process, recovering first the files and then the log. */
     void start() throws IOException {
         var log = member().last() < member().first()
                 ? LogTail.Extent.EMPTY
@@ -209,7 +209,7 @@ final class SimulatedReplica implements LogSink, Ballot {
         disk.onSync(path -> meanwhile());
     }
 
-    /** While another thread waits for the disk, entries are applied. */
+    /** Randomly applies an entry while a simulated background thread is waiting for the disk. */
     private void meanwhile() {
         if (beside && process != null && random.nextInt(3) == 0) {
             beside = false;
@@ -225,12 +225,12 @@ final class SimulatedReplica implements LogSink, Ballot {
         return process == source;
     }
 
-    /** What {@link #runs} until it dies. */
+    /** Returns a token for the current process, for which {@link #runs} is true until the process dies. */
     Object process() {
         return running();
     }
 
-    /** Nothing is heard of it any more. */
+    /** Kills the process, discarding all of its pending tasks. */
     void die(boolean powerCut) {
         var dying = process;
         process = null;
@@ -246,7 +246,7 @@ final class SimulatedReplica implements LogSink, Ballot {
         }
     }
 
-    /** Ends its part in the group in order, as before an installed state is opened. */
+    /** Closes the Raft group gracefully and reopens it, as is done after a snapshot transfer. */
     private void reopen() throws IOException {
         var closing = running();
         raft.stepDown(number);
@@ -321,7 +321,10 @@ final class SimulatedReplica implements LogSink, Ballot {
         }
     }
 
-    /** What a writer submits mostly is in the log at once; it may be refused, come late, come twice, or come though it was refused. */
+    /**
+     * Submits an entry, which usually enters the log immediately. It may instead be rejected, arrive late, arrive
+     * twice, or arrive although it was reported as failed.
+     */
     @Override
     public CompletableFuture<Outcome> submit(ByteBuffer entry) {
         world.promises().sent(entry);
@@ -344,7 +347,7 @@ final class SimulatedReplica implements LogSink, Ballot {
         return reply;
     }
 
-    /** What came late is in the log now, whatever the term is by now, or is refused. */
+    /** Appends a delayed entry to the log in whatever term is current by now, or rejects it. */
     void deliverLate() {
         var late = running().late.poll();
         if (late == null) {
@@ -388,7 +391,7 @@ final class SimulatedReplica implements LogSink, Ballot {
         raft.stepDown(number);
     }
 
-    /** Raft says that a leadership is over: the state machine hears it first. */
+    /** Notifies the state machine, which is the first to learn from Raft that a leadership has ended. */
     void notLeader() {
         if (process != null) {
             process.machine.notifyNotLeader(List.of());
@@ -401,7 +404,7 @@ final class SimulatedReplica implements LogSink, Ballot {
         }
     }
 
-    /** The thread beside the applying one. */
+    /** Runs one task of a background thread, as opposed to the apply thread. */
     void runBackground() {
         beside = true;
         try {
@@ -422,7 +425,7 @@ final class SimulatedReplica implements LogSink, Ballot {
         }
     }
 
-    /** A bit of an installation, where one is needed: its beginning, a block, or its end. */
+    /** Performs one step of a snapshot transfer if one is needed: its start, one block, or its end. */
     void install(SimulatedReplica source) throws IOException {
         boolean complete;
         beside = true;

@@ -27,7 +27,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The real files behind the log: three nodes, restarts, checkpoints, the same bytes everywhere. */
+/**
+ * Tests the real file store on top of the Raft log: three nodes must hold the same bytes through checkpoints and
+ * restarts.
+ */
 @Tag("slow")
 final class StoreOnRaftTest {
     private static final FileName NAME = new FileName("journal/one.amq");

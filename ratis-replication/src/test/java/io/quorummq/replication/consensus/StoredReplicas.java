@@ -27,7 +27,10 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** The files of a cluster's nodes, on disks that may die; all hold what the log says, or the test fails. */
+/**
+ * A test cluster whose nodes keep real files on disks that can simulate a crash. It can assert that all replicas hold
+ * the same data.
+ */
 final class StoredReplicas implements AutoCloseable {
     static final int FILE_BYTES = 2 << 20;
     static final Duration PATIENCE = Duration.ofSeconds(25);
@@ -48,7 +51,7 @@ final class StoredReplicas implements AutoCloseable {
         cluster = new TestCluster(directory, size, settings, Map.of(), states::get);
     }
 
-    /** The files of one more node. */
+    /** Creates the files of one more node and returns its state. */
     StoreState add() throws IOException {
         addFiles();
         return states.get(states.size() - 1);
@@ -59,19 +62,22 @@ final class StoredReplicas implements AutoCloseable {
         states.add(new StoreState("0", disks.get(states.size()), StoreSettings.DEFAULT));
     }
 
-    /** The nodes that keep these files, not formed yet. */
+    /** Returns the cluster that uses these files. It is not formed yet. */
     TestCluster cluster() {
         return cluster;
     }
 
-    /** As above, with other settings. */
+    /** Replaces the cluster with one that has the given settings, and returns it. */
     TestCluster cluster(RaftSettings settings) throws IOException {
         cluster.close();
         cluster = new TestCluster(directory, states.size(), settings, Map.of(), states::get);
         return cluster;
     }
 
-    /** A follower that is closed while the others write, make checkpoints and drop the log that it would need. */
+    /**
+     * Returns a follower that was closed while the others wrote, took checkpoints, and purged the log entries that it
+     * needs.
+     */
     TestCluster.Node leaveBehind() throws Exception {
         cluster.form();
         fill(cluster.leader(), 20);
@@ -82,7 +88,7 @@ final class StoredReplicas implements AutoCloseable {
         return away;
     }
 
-    /** Opens a node that has to get the files of another one, and holds its disk when ten blocks are there. */
+    /** Opens a node that needs a snapshot transfer, and blocks its disk at the tenth block. */
     HeldInstallation openHoldingInstallation(TestCluster.Node away) throws Exception {
         var held = new HeldInstallation();
         disk(away).onStep(held::step);
@@ -91,7 +97,7 @@ final class StoredReplicas implements AutoCloseable {
         return held;
     }
 
-    /** An installation that goes on when the test says so. */
+    /** A snapshot transfer that is paused until the test resumes it. */
     static final class HeldInstallation {
         private final AtomicInteger begun = new AtomicInteger();
         private final AtomicInteger writes = new AtomicInteger();
@@ -112,7 +118,7 @@ final class StoredReplicas implements AutoCloseable {
             goOn.countDown();
         }
 
-        /** How often one was begun, this one included. */
+        /** Returns the number of transfers that were started, including this one. */
         int begun() {
             return begun.get();
         }
@@ -127,7 +133,7 @@ final class StoredReplicas implements AutoCloseable {
         for (var i = 0; i < writes; i++) {
             write(log);
             if (i % 3 == 0) {
-                // or all would ride in a few entries
+                // Otherwise all writes would be batched into a few entries.
                 log.barrier().get(30, TimeUnit.SECONDS);
             }
         }
@@ -146,7 +152,7 @@ final class StoredReplicas implements AutoCloseable {
     static void purge(List<TestCluster.Node> nodes) {
         nodes.forEach(node -> node.raft.checkpointSoon());
         await().atMost(PATIENCE)
-                // on a busy machine one is behind by then, and closes to take the files of another
+                // On a busy machine, a node may have fallen behind by then and closed for a snapshot transfer.
                 .ignoreExceptionsInstanceOf(IllegalStateException.class)
                 .untilAsserted(() -> assertThat(nodes).allSatisfy(node -> {
                     assertThat(node.raft.status().checkpointIndex()).isPositive();
@@ -194,7 +200,7 @@ final class StoredReplicas implements AutoCloseable {
         }
     }
 
-    /** Writes without a pause until it is stopped. */
+    /** Starts a thread that writes continuously until it is stopped. */
     Load load(LogWriter log) {
         return new Load(log);
     }

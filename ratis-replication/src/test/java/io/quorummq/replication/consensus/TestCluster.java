@@ -35,18 +35,21 @@ import org.apache.ratis.util.CodeInjectionForTesting;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 
-/** Several Raft nodes in this JVM over real loopback sockets, between which the network can be cut. */
+/** A cluster of Raft nodes in this JVM that communicate over real loopback sockets and can be partitioned. */
 public final class TestCluster implements AutoCloseable {
     public static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private static final List<String> INCOMING =
             List.of("RaftServerImpl.appendEntries", "RaftServerImpl.requestVote", "RaftServerImpl.startLeaderElection");
 
-    /** The nodes of all clusters that are cut off: Ratis asks one place for the whole JVM. */
+    /**
+     * The partitioned nodes of all clusters. The set is static because Ratis has a single injection point for the whole
+     * JVM.
+     */
     private static final Set<String> CUT = ConcurrentHashMap.newKeySet();
 
     static {
-        // Other test classes share this JVM: what a thread of theirs dies of is no failure of this one.
+        // Other test classes share this JVM, and an uncaught exception in one of their threads must not fail this test.
         Awaitility.doNotCatchUncaughtExceptionsByDefault();
         for (var point : INCOMING) {
             CodeInjectionForTesting.put(point, (local, remote, args) -> {
@@ -63,7 +66,7 @@ public final class TestCluster implements AutoCloseable {
     private final RaftSettings settings;
     private final ShardId shard = new ShardId("0", UUID.randomUUID());
 
-    /** One node with its state, its halts and what its handler of leadership heard. */
+    /** One node, with its state, its recorded halts and the events of its leadership handler. */
     public static final class Node {
         public final Member member;
         public final MemoryState state = new MemoryState();
@@ -75,7 +78,7 @@ public final class TestCluster implements AutoCloseable {
         public final PeerCalls calls;
         public final ClusterClock clock;
         public final RaftMember raft;
-        /** How far its wall clock is ahead of this machine's. */
+        /** How far the node's wall clock is ahead of this machine's. */
         public volatile Duration wallAhead = Duration.ZERO;
 
         Node(
@@ -128,7 +131,11 @@ public final class TestCluster implements AutoCloseable {
         this(directory, size, settings, holders, node -> null);
     }
 
-    /** @param states another state than the one in memory, by the number of the node */
+    /**
+     * Creates a cluster with custom states.
+     *
+     * @param states supplies, by node number, a state to use instead of the in-memory one
+     */
     public TestCluster(
             Path directory,
             int size,
@@ -139,7 +146,11 @@ public final class TestCluster implements AutoCloseable {
         this(directory, size, settings, holders, states, node -> null);
     }
 
-    /** @param tls the files of a node, by its number; none: in the clear */
+    /**
+     * Creates a cluster with custom states and TLS.
+     *
+     * @param tls supplies the TLS files by node number, or null for unencrypted connections
+     */
     public TestCluster(
             Path directory,
             int size,
@@ -167,14 +178,14 @@ public final class TestCluster implements AutoCloseable {
         }
     }
 
-    /** Timeouts that hold on a loaded machine, small segments. */
+    /** Returns settings with small log segments and with timeouts that work on a loaded machine. */
     public static RaftSettings settings() {
         return RaftSettings.defaults()
                 .withElectionTimeouts(Duration.ofMillis(600), Duration.ofMillis(1200))
                 .withLog(64 << 10, 8 << 10, 0, 1L << 30);
     }
 
-    /** For a node that nobody else can depose. */
+    /** Returns settings with short timeouts, for a single node that no other node can depose. */
     public static RaftSettings alone() {
         return settings().withElectionTimeouts(Duration.ofMillis(50), Duration.ofMillis(100));
     }
@@ -186,7 +197,7 @@ public final class TestCluster implements AutoCloseable {
         return this;
     }
 
-    /** One more node, with an empty directory, that waits to be admitted. */
+    /** Starts an additional node with an empty directory, which waits to be admitted. */
     public Node joining(String label, @Nullable ReplicatedState state) throws IOException {
         var member = new Member(UUID.randomUUID(), label, "127.0.0.1", FreePort.next());
         var node = new Node(
@@ -203,7 +214,10 @@ public final class TestCluster implements AutoCloseable {
         return node;
     }
 
-    /** Ends a node and begins it anew on its directory, as another process would, with a wall clock that is so much ahead. */
+    /**
+     * Closes a node and recreates it on the same directory, as a new process would, with its wall clock ahead by the
+     * given amount.
+     */
     public Node restarted(Node old, Duration wallAhead) throws IOException {
         old.raft.close();
         old.calls.close();
@@ -213,7 +227,7 @@ public final class TestCluster implements AutoCloseable {
         return node;
     }
 
-    /** Has the leader change the members so that one comes and one goes; either may be null. */
+    /** Makes the leader add one member and remove one. Either may be null. */
     public void change(@Nullable Node comes, @Nullable Node goes) throws Exception {
         var membership = leader().raft.membership();
         var now = membership.members();
@@ -224,11 +238,11 @@ public final class TestCluster implements AutoCloseable {
         if (comes != null) {
             next.add(comes.member);
         }
-        // longer than a silent node is waited for
+        // Wait longer than the timeout for an unresponsive new member.
         membership.change(now, next).get(2 * PATIENCE.toSeconds(), TimeUnit.SECONDS);
     }
 
-    /** A node that leads and serves; waits for one. */
+    /** Waits for a node that is the leader and is serving, and returns it. */
     public Node leader() {
         return await().atMost(PATIENCE)
                 .until(this::leaderNow, Optional::isPresent)
@@ -249,7 +263,7 @@ public final class TestCluster implements AutoCloseable {
         return nodes.stream().filter(node -> node != one).toList();
     }
 
-    /** Cuts a node off from all others, both ways. */
+    /** Partitions a node from all others, in both directions. */
     public void isolate(Node node) {
         CUT.add(node.member.id().toString());
     }
@@ -258,7 +272,7 @@ public final class TestCluster implements AutoCloseable {
         nodes.forEach(node -> CUT.remove(node.member.id().toString()));
     }
 
-    /** All at once: each takes Ratis up to a second. */
+    /** Closes all nodes in parallel, because Ratis takes up to a second for each. */
     public void closeAll() {
         nodes.parallelStream().forEach(node -> {
             try {
@@ -269,7 +283,7 @@ public final class TestCluster implements AutoCloseable {
         });
     }
 
-    /** Holds up a thread of a node until the test lets it go on. */
+    /** Blocks a node's thread until the test releases the latch. */
     public static void awaitLatch(CountDownLatch latch) {
         try {
             if (!latch.await(60, TimeUnit.SECONDS)) {

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** All replicas hash their state at one entry of the log while they go on writing. */
+/** Tests that all replicas hash their state at the same log entry while writes continue. */
 @Tag("slow")
 final class VerificationTest {
     @TempDir
@@ -123,7 +123,7 @@ final class VerificationTest {
         }
     }
 
-    /** Skips every entry that writes, as a replica with a bug would. */
+    /** A state that skips every entry that writes, as a replica with a bug might. */
     private record Forgetful(StoreState state) implements ReplicatedState {
         @Override
         public LogPosition recover(long lastLogIndex) throws IOException {

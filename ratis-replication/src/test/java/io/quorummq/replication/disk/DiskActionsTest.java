@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A leader whose disk gets full, and empty again. */
+/** Tests a leader whose disk fills up and then has free space again. */
 @Tag("slow")
 final class DiskActionsTest {
     @TempDir

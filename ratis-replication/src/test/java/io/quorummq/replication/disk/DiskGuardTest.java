@@ -142,7 +142,7 @@ final class DiskGuardTest {
         assertThat(file).doesNotExist();
     }
 
-    /** A disk of which others take and give room; the reserve counts as used. */
+    /** A fake disk whose free space the test controls. The reserve counts as used space. */
     private static final class Disk implements DiskGuard.Reserve, DiskGuard.Actions {
         final List<String> events = new ArrayList<>();
         long free;

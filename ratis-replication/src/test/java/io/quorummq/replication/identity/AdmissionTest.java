@@ -18,7 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** How a node without its data comes back, and how it does not. */
+/** Tests when a node that has lost its data is admitted to the cluster again, and when it is not. */
 final class AdmissionTest {
     private static final UUID ADMITTED = new UUID(6, 6);
 

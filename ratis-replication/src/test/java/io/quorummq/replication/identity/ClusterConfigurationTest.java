@@ -49,7 +49,7 @@ final class ClusterConfigurationTest {
         assertThat(one.with("n2", new NodeAddress("b", 1)).without("n2")).isEqualTo(one);
     }
 
-    /** Each refusal names the file, the key, the value and what is allowed. */
+    /** Each error names the file, the key, the value and what is allowed. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             version=2,cluster.id=ID,node.id=n1,node.n1=a:1                | written by a newer version of QuorumMQ: its format is 2
@@ -82,7 +82,7 @@ final class ClusterConfigurationTest {
                 .hasMessageContaining("cluster.properties is missing");
     }
 
-    /** What says who the data are is refused as strictly. */
+    /** The identity file is validated just as strictly. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             version=2,cluster.id=ID,node.id=n1,node.uuid=ID,state=new                | newer version

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/** Nodes that call each other within this process; each can be down, or do what it is told and not say so. */
+/** An in-process network for peer calls. Each node can be down, or can execute calls without its responses arriving. */
 final class FakeNetwork implements Peers {
     private final Map<NodeAddress, Map<String, PeerService>> nodes = new HashMap<>();
     private final Set<NodeAddress> mute = new HashSet<>();
@@ -32,7 +32,7 @@ final class FakeNetwork implements Peers {
         nodes.remove(address);
     }
 
-    /** Does what is asked, but its answers are lost. */
+    /** Makes the node execute calls but lose its responses. */
     void mute(NodeAddress address) {
         mute.add(address);
     }

@@ -18,7 +18,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A cluster begins once: what becomes of its members when a machine stops at the worst moment, or comes back without its data. */
+/**
+ * Tests that a cluster is formed only once, even if a machine stops at the worst moment or returns without its data.
+ */
 final class FormationTest {
     @TempDir
     private Path directory;

@@ -13,7 +13,7 @@ import java.util.Random;
 import java.util.UUID;
 import java.util.stream.Stream;
 
-/** Three machines with a bundle each, before anything was started. */
+/** A test fixture with three machines, each with an installation bundle, on which no node has been started yet. */
 final class Machines {
     static final UUID CLUSTER = new UUID(7, 7);
     static final String[] LABELS = {"n1", "n2", "n3"};
@@ -65,12 +65,15 @@ final class Machines {
         return new ClusterConfiguration(CLUSTER, label, addresses);
     }
 
-    /** Its services are there, whatever becomes of its identity. */
+    /** Makes the node's peer services reachable, regardless of the state of its identity. */
     void up(String label) {
         network.up(address(label), new FormationService(cluster(label), files(label), Runnable::run));
     }
 
-    /** One start of a node; a pause ends the test's patience unless it brings something about. */
+    /**
+     * Starts a node once. Each retry pause runs the next of the given actions, and the start is interrupted when none
+     * is left.
+     */
     MemberIdentity start(String label, Runnable... pauses) throws InterruptedException {
         up(label);
         var left = Stream.of(pauses).iterator();

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One source with one file, asked as the wire asks. */
+/** Tests a snapshot source with one file, using requests in their wire format. */
 final class SnapshotServiceTest {
     private static final UUID TARGET = new UUID(1, 2);
     private static final String SHARD = "0";

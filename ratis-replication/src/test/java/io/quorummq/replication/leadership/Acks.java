@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/** What was acknowledged and what failed, in the order of the callbacks. */
+/** Records which log operations were committed and which failed, in callback order. */
 public final class Acks {
     public final List<Long> committed = Collections.synchronizedList(new ArrayList<>());
     public final List<Long> failed = Collections.synchronizedList(new ArrayList<>());
@@ -25,7 +25,9 @@ public final class Acks {
         };
     }
 
-    /** Appends numbers until the log is fenced or {@code count} are appended; how many were. */
+    /**
+     * Appends numbers until the log is fenced or {@code count} have been appended, and returns how many were appended.
+     */
     public long append(LogWriter log, long first, long count) throws BacklogFullException {
         for (var i = 0L; i < count; i++) {
             try {
@@ -37,7 +39,7 @@ public final class Acks {
         return count;
     }
 
-    /** As above, but fencing is an error. */
+    /** Appends {@code count} numbers, and throws if the log is fenced. */
     public void appendAll(LogWriter log, long first, long count) throws FencedException, BacklogFullException {
         for (var i = 0L; i < count; i++) {
             log.append(MemoryState.number(first + i), of(first + i));

@@ -20,7 +20,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 
-/** A leader's log over real files that commits when the test says so. */
+/** A leader's log, backed by real files, whose commits the test can hold back and release. */
 public final class HeldLog implements AutoCloseable {
     private static final long TERM = 3;
 
@@ -44,7 +44,7 @@ public final class HeldLog implements AutoCloseable {
         writer.start();
     }
 
-    /** A leadership whose entries count at once, and change nothing. */
+    /** Returns a leadership whose entries are committed immediately and change nothing. */
     public static Leadership leadership(long term) {
         var around = new LogWriter.Surroundings(
                 "0",
@@ -58,12 +58,12 @@ public final class HeldLog implements AutoCloseable {
                 (leadership, reason) -> {});
     }
 
-    /** What callbacks hear when a leadership ends. */
+    /** Returns the exception that callbacks receive when a leadership ends. */
     public static FencedException endOfLeadership(String reason) {
         return new FencedException(reason, null);
     }
 
-    /** The leader's view of the files. */
+    /** Returns a new leader's view of the files. */
     public LeaderFiles files() {
         return new LeaderFiles(writer, store);
     }
@@ -77,23 +77,23 @@ public final class HeldLog implements AutoCloseable {
         return submission.reply();
     }
 
-    /** From now on nothing is committed. */
+    /** Holds back all commits from now on. */
     public synchronized void hold() {
         holds = true;
     }
 
-    /** Commits what was held and everything that comes. */
+    /** Commits the held entries and stops holding back new ones. */
     public synchronized void release() {
         holds = false;
         commitHeld();
     }
 
-    /** Commits the oldest entry that is held, and goes on holding. */
+    /** Commits the oldest held entry and keeps holding the others. */
     public synchronized void commitOne() {
         commit(held.remove());
     }
 
-    /** Waits until something waits behind what is held. */
+    /** Waits until further operations are queued behind the held entries. */
     public void awaitBacklog() {
         await().until(() -> writer.waitingBytes() > 0);
     }

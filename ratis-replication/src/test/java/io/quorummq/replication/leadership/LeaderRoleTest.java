@@ -22,19 +22,19 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * What would break a leadership, each as a test:
+ * Tests the event orders that could break a leadership:
  *
  * <ol>
- *   <li>the news that it is lost overtakes the news that it is won
- *   <li>Raft says twice that one term is ready
- *   <li>it is lost while it begins
- *   <li>beginning it fails, or its log is refused, while Raft still holds this node for the leader
- *   <li>stepping down fails the first time
- *   <li>it is handed over and the other does not get it: what was stopped must not start again in this term
- *   <li>it is handed over to the node that has it: Raft says "done", nobody serves
- *   <li>it is lost in the middle of handing it over
- *   <li>it is handed over twice at the same time
- *   <li>the node closes while it begins
+ *   <li>The notice that leadership is lost overtakes the notice that it is won.
+ *   <li>Raft reports twice that the same term is ready.
+ *   <li>Leadership is lost while it is starting.
+ *   <li>Starting fails, or the log rejects an entry, while Raft still considers this node the leader.
+ *   <li>Stepping down fails the first time.
+ *   <li>A leadership transfer fails; the stopped broker must not start again in the same term.
+ *   <li>Leadership is transferred to the current leader, so that Raft reports success but no node serves.
+ *   <li>Leadership is lost in the middle of a transfer.
+ *   <li>Two transfers are requested at the same time.
+ *   <li>The node closes while its leadership is starting.
  * </ol>
  */
 final class LeaderRoleTest {
@@ -364,7 +364,7 @@ final class LeaderRoleTest {
         });
     }
 
-    /** Leads in the term it is told to, and notes what it is asked. */
+    /** A fake that is the leader in the configured term and records the calls that it receives. */
     private final class RecordedBallot implements Ballot {
         final List<String> calls = new CopyOnWriteArrayList<>();
         volatile long leadsIn;

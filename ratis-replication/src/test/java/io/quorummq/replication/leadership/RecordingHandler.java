@@ -4,7 +4,7 @@ package io.quorummq.replication.leadership;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** Notes what it is told, in order, as "lead 3", "lose 3", "hand over 3". */
+/** A leadership handler that records its calls in order, as "lead 3", "lose 3" or "hand over 3". */
 public class RecordingHandler implements LeadershipHandler {
     public final List<String> events = new CopyOnWriteArrayList<>();
     public final List<Leadership> leaderships = new CopyOnWriteArrayList<>();

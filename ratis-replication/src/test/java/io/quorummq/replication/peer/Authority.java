@@ -26,7 +26,7 @@ import org.bouncycastle.openssl.jcajce.JcaPKCS8Generator;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
-/** An authority of its own for one test, which issues what nodes keep in their directories. */
+/** A certificate authority for a single test, which issues the TLS files that nodes keep in their directories. */
 public final class Authority {
     private static final Duration YEAR = Duration.ofDays(365);
 
@@ -35,7 +35,7 @@ public final class Authority {
             issue("CN=authority of a test", keys, Instant.now().plus(YEAR), true);
     private int serial = 1;
 
-    /** Files of a node at 127.0.0.1. */
+    /** Writes the TLS files for a node at 127.0.0.1. */
     public TlsFiles filesIn(Path directory) throws IOException {
         return filesIn(directory, Instant.now().plus(YEAR));
     }

@@ -74,7 +74,7 @@ final class LinksTest {
     void whoHasNoCertificateOfTheClusterIsNotServed() throws Exception {
         var own = new Authority().filesIn(directory.resolve("own"));
         var stranger = new Authority().filesIn(directory.resolve("stranger"));
-        // it trusts the node, so that the refusal is the node's
+        // Make the client trust the node, so that the rejection comes from the node.
         Files.copy(
                 own.directory().resolve(TlsFiles.AUTHORITY),
                 stranger.directory().resolve(TlsFiles.AUTHORITY),

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Two ends of the port between nodes, over real sockets. */
+/** Tests the client and server ends of the peer port over real sockets. */
 @Tag("timing")
 final class PeerCallsTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** A slow disk keeps the entries of the log waiting, not the network. */
+/** Tests that a slow disk delays log entries but does not block the network thread. */
 final class WhileQuickTest {
     private final List<Runnable> elsewhere = new ArrayList<>();
     private final List<String> done = new ArrayList<>();

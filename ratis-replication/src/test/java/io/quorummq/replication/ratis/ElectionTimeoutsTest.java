@@ -10,7 +10,10 @@ import org.apache.ratis.server.DivisionProperties;
 import org.apache.ratis.util.TimeDuration;
 import org.junit.jupiter.api.Test;
 
-/** With 500 to 1000 ms configured, looked at five times a second by a clock that the test moves. */
+/**
+ * Tests adaptive election timeouts that are configured as 500 to 1000 ms and updated five times a second, using a clock
+ * that the test advances.
+ */
 final class ElectionTimeoutsTest {
     private static final Duration LOOK = Duration.ofMillis(200);
 
@@ -128,7 +131,7 @@ final class ElectionTimeoutsTest {
         }
     }
 
-    /** Ratis sleeps without its lock. */
+    /** Ratis does not hold its lock when it asks how long to sleep. */
     @Test
     void whoeverStoodStillLooksAroundAsSoonAsEver() {
         nanos.addAndGet(TimeUnit.MINUTES.toNanos(10));
@@ -136,7 +139,10 @@ final class ElectionTimeoutsTest {
         assertThat(timeouts.maxRpcTimeoutMs()).isEqualTo(1000);
     }
 
-    /** Ratis draws a time between the two, and its thread that looks for a silent leader ends where there is none between them. */
+    /**
+     * Ratis picks a random time between the minimum and the maximum, and its thread that detects a silent leader exits
+     * if that range is empty.
+     */
     @Test
     void whoeverReadsTheShortestWaitFindsNoLongestOneBelowIt() {
         silence(Duration.ofMinutes(1));
@@ -162,7 +168,7 @@ final class ElectionTimeoutsTest {
         pass(LOOK);
     }
 
-    /** A leader that is heard all the time. */
+    /** Lets time pass while the leader is continuously responsive. */
     private void pass(Duration time) {
         for (var left = time; left.compareTo(Duration.ZERO) > 0; left = left.minus(LOOK)) {
             look(Duration.ofMillis(left.toMillis() % 250));

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** The end of a Raft server of Ratis' own, without our state machine. */
+/** Tests closing a plain Ratis server, without our state machine. */
 @Isolated("looks for threads that others have too")
 final class ServerClosingTest {
     @TempDir

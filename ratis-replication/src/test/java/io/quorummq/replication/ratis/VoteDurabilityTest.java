@@ -90,7 +90,10 @@ final class VoteDurabilityTest {
         }
     }
 
-    /** The child is told to cut the power the moment the vote is persisted; without the fix the vote is lost nearly always. */
+    /**
+     * The child process simulates a power failure as soon as the vote is persisted. Without the fix, the vote is nearly
+     * always lost.
+     */
     @Test
     void aVoteSurvivesAPowerCutRightAfterIt() throws Exception {
         var image = directory.resolve("image");
@@ -111,7 +114,7 @@ final class VoteDurabilityTest {
         }
     }
 
-    /** Runs in a process of its own: votes in terms 1 to 3 and cuts the power. */
+    /** The main class of a child process that votes in terms 1 to 3 and then simulates a power failure. */
     static final class Voter {
         private Voter() {}
 
@@ -156,7 +159,9 @@ final class VoteDurabilityTest {
         return true;
     }
 
-    /** A small disk of its own; where there can be none the test is skipped, but never in CI. */
+    /**
+     * Mounts a small dedicated disk image. If that is not possible, the test is skipped, except in CI, where it fails.
+     */
     private Path mounted(Path image) throws Exception {
         var mount = Files.createDirectory(directory.resolve("mount"));
         var reason = mount(image, mount);
@@ -169,7 +174,7 @@ final class VoteDurabilityTest {
         return mount;
     }
 
-    /** To the last block, which large writes leave over. */
+    /** Fills the disk to the last block, which large writes alone would leave free. */
     private static void fill(Path mount) throws Exception {
         for (var size : List.of("64k", "1k")) {
             run("dd", "if=/dev/zero", "of=" + mount.resolve("filler-" + size), "bs=" + size);
@@ -177,7 +182,7 @@ final class VoteDurabilityTest {
         }
     }
 
-    /** Why it cannot be done; empty when it is done. */
+    /** Creates and mounts the image. Returns the reason for a failure, or an empty string on success. */
     private static String mount(Path image, Path mount) throws Exception {
         if (!run("id", "-u").strip().equals("0")) {
             return "not root";
@@ -188,7 +193,7 @@ final class VoteDurabilityTest {
                 + run("mount", "-o", "loop", image.toString(), mount.toString());
     }
 
-    /** What it printed; empty when it said nothing and succeeded. */
+    /** Runs a command and returns its output, which is empty if the command succeeded silently. */
     private static String run(String... command) throws Exception {
         Process process;
         try {

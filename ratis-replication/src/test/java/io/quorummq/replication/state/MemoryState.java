@@ -11,9 +11,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** A list of numbers as replicated state; its "disk" is what survives {@link #close}. */
+/**
+ * An in-memory replicated state that consists of a list of numbers. Its simulated disk is the part that survives
+ * {@link #close}.
+ */
 public final class MemoryState implements ReplicatedState {
-    /** The fence of one entry. */
+    /** The term and sequence number of one entry, by which it is fenced. */
     public record Mark(long term, long sequence) {}
 
     private record Disk(LogPosition position, List<Long> numbers, Mark last, boolean gap, long clock) {}
@@ -28,7 +31,7 @@ public final class MemoryState implements ReplicatedState {
     private long clock;
     private boolean failing;
 
-    /** An operation that adds one number: a write of eight bytes. */
+    /** Returns an operation that adds one number, as a write of eight bytes. */
     public static FileOperation number(long value) {
         var bytes = ByteBuffer.allocate(Long.BYTES).putLong(value).flip();
         return new FileOperation.Write(FileId.FIRST, value * Long.BYTES, bytes);

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** The real files of the nodes of a test, by their numbers. */
+/** Provides the file-backed states of a test's nodes, by node number. */
 public final class StoreStates {
     private final Path directory;
     private final Map<Integer, StoreState> states = new ConcurrentHashMap<>();

@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** More files than may be open at once. */
+/** Tests the handling of more files than may be open at once. */
 final class DataFilesTest {
     private static final FileId A = FileId.FIRST;
     private static final FileId B = A.next();
@@ -40,7 +40,10 @@ final class DataFilesTest {
         assertThat(events).contains("close data/" + B).doesNotContain("close data/" + A, "fsync data/" + A);
     }
 
-    /** The system tells of it once; a checkpoint that asks later must not be told that all is well. */
+    /**
+     * The operating system reports a write error only once. A later checkpoint must not be told that the sync
+     * succeeded.
+     */
     @Test
     void aWriteThatWasLostFailsEveryLaterSyncAndNoReader() throws IOException {
         write(A);

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What an entry says is what its reader understands. */
+/** Tests that log entries decode to what was encoded. */
 final class EntryTest {
     private static final FileId FILE = new FileId(7);
     private static final FileName NAME = new FileName("journal/activemq-data-1.amq");

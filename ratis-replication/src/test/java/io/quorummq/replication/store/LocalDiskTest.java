@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The store on the machine's own file system, with the block size of every day. */
+/** Tests the store on the local file system with the default block size. */
 final class LocalDiskTest {
     @TempDir
     private Path directory;

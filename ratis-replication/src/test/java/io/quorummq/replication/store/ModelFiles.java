@@ -11,7 +11,10 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.zip.CRC32C;
 
-/** What the files must be, said as simply as possible: byte arrays in a map. Decides every rule a second time. */
+/**
+ * A reference model of the replicated files, kept as simple as possible: byte arrays in a map. It implements every rule
+ * of the store independently.
+ */
 public final class ModelFiles {
     public final Map<Long, ModelFile> files = new TreeMap<>();
     public long nextId = 1;
@@ -20,7 +23,7 @@ public final class ModelFiles {
     public boolean closed;
     public long clockMillis;
 
-    /** A name and bytes. */
+    /** The name and contents of one file in the model. */
     public static final class ModelFile {
         public String name;
         public byte[] bytes = new byte[0];
@@ -31,7 +34,7 @@ public final class ModelFiles {
         }
     }
 
-    /** Whether all of the entry counted. */
+    /** Applies an entry and returns whether all of it took effect. */
     public boolean apply(long logTerm, Entry entry) {
         if (entry.term() != logTerm || entry.term() < term) {
             return false;
@@ -113,7 +116,7 @@ public final class ModelFiles {
                 .orElse(0);
     }
 
-    /** The hash that every replica must report, computed from the bytes alone. */
+    /** Returns the hash that every replica must report, computed from the file contents alone. */
     public String hash(int blockBytes) {
         var images = new ArrayList<FileImage>();
         files.forEach((id, file) -> {

@@ -19,9 +19,10 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A disk in memory that forgets like a real one: after a power cut each sector of a file that was not fsynced holds any of the
- * versions written since, and each change of a directory that was not fsynced has happened or not. Counts its steps, so that the
- * power can be cut, or an error injected, at each of them. Directories themselves are never lost. One thread only.
+ * An in-memory disk that loses data like a real one. After a power failure, each sector of a file that was not fsynced
+ * holds any of the versions written since, and each directory change that was not fsynced may or may not have happened.
+ * The disk counts its steps, so that a power failure or an error can be injected at any of them. Directories themselves
+ * are never lost. This class is not thread-safe.
  */
 public final class SimulatedDisk implements Disk {
     private static final int SECTOR = 8;
@@ -39,13 +40,16 @@ public final class SimulatedDisk implements Disk {
     private boolean full;
     private long fullAt = Long.MAX_VALUE;
     private boolean refused;
-    /** Unlike a full disk this is not over when there is room: what was lost is told later. */
+    /**
+     * Whether an injected error has occurred. Unlike a full disk, this does not end when space is freed, because the
+     * lost write is reported later.
+     */
     private boolean broken;
 
     private Predicate<String> lies = path -> false;
     private Consumer<String> onSync = path -> {};
 
-    /** The power is gone; nothing more reaches this disk. */
+    /** Thrown when the power fails. No further operation reaches the disk. */
     public static final class PowerCut extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
@@ -66,44 +70,56 @@ public final class SimulatedDisk implements Disk {
         cutAt = step;
     }
 
-    /** At this step, and only there, an error; an fsync that fails makes nothing durable. */
+    /** Injects an error at exactly this step. An fsync that fails makes nothing durable. */
     public void failAt(long step, String text) {
         errorAt = step;
         errorText = text;
     }
 
-    /** Whether each byte more is refused, after those of a write for which there was room. */
+    /**
+     * Sets whether the disk is full. A write then stores the bytes that fit in the file's current length and fails for
+     * the rest.
+     */
     public void setFull(boolean isFull) {
         full = isFull;
         refused &= isFull;
     }
 
-    /** Full from this step on. */
+    /** Makes the disk full from this step onward. */
     public void fullFrom(long step) {
         fullAt = step;
     }
 
-    /** From now on an fsync of these files and directories ("" is the root) says it was done, and was not. */
+    /**
+     * Makes every later fsync of the matching files and directories report success without doing anything. The empty
+     * string denotes the root.
+     */
     public void lieAboutFsync(Predicate<String> paths) {
         lies = paths;
     }
 
-    /** Told of each fsync and rename before it is done: other threads may do something meanwhile. */
+    /**
+     * Sets a listener that is called before each fsync and rename, so that a test can simulate the work of other
+     * threads at that point.
+     */
     public void onSync(Consumer<String> listener) {
         onSync = listener;
     }
 
-    /** Whether the power went, or the process died. */
+    /** Returns whether the power has failed or the process has died. */
     public boolean isDead() {
         return dead;
     }
 
-    /** Whether an injected error, or a full disk, was met. */
+    /** Returns whether an operation has hit an injected error or a full disk. */
     public boolean hasFailed() {
         return refused || broken;
     }
 
-    /** What a start after the death of the process alone finds: all that was written, none of it more durable than before. */
+    /**
+     * Simulates a restart after a process crash without a power failure. Everything that was written is still there,
+     * and none of it is more durable than before.
+     */
     public void startAgain() {
         dead = false;
         refused = false;
@@ -113,7 +129,7 @@ public final class SimulatedDisk implements Disk {
         onSync = path -> {};
     }
 
-    /** What a start after a power cut finds. */
+    /** Returns the disk as it is found after a power failure. */
     public SimulatedDisk afterPowerCut(RandomGenerator random) {
         var lost = new HashSet<String>();
         boolean all = random.nextInt(4) == 0;
@@ -131,7 +147,7 @@ public final class SimulatedDisk implements Disk {
         return found;
     }
 
-    /** The same bytes on another disk, as an ordinary stop of the process leaves them. */
+    /** Returns a copy with the same contents, as they are after a normal process exit. */
     public SimulatedDisk copy() {
         var copy = new SimulatedDisk();
         copy.directories.addAll(directories);
@@ -278,7 +294,7 @@ public final class SimulatedDisk implements Disk {
         return slash < 0 ? "" : path.substring(0, slash);
     }
 
-    /** A name that comes, goes or moves; identity counts, not equality. */
+    /** The creation, deletion or rename of a directory entry. Instances are compared by identity. */
     private static final class DirectoryChange {
         private final Set<String> paths = new HashSet<>();
         private final @Nullable String from;
@@ -314,11 +330,11 @@ public final class SimulatedDisk implements Disk {
         }
     }
 
-    /** A write, or with no bytes a cut. */
-    @SuppressWarnings("ArrayRecordComponent") // never compared
+    /** A write, or a truncation if there are no bytes. */
+    @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
     private record Change(int offset, byte[] bytes, boolean cut) {}
 
-    /** The bytes of a file, apart from its names. */
+    /** The contents of a file, independent of its names. */
     private static final class Inode {
         private byte[] bytes;
         private int length;
@@ -377,7 +393,7 @@ public final class SimulatedDisk implements Disk {
             return new Inode(Arrays.copyOf(version.bytes, version.length));
         }
 
-        /** The length of one version, and each sector from any. */
+        /** Returns a torn file, with the length of one version and each sector from any version. */
         private Inode torn(RandomGenerator random, int changes) {
             var result = new byte[upTo(random.nextInt(changes + 1)).length];
             var version = new Inode(synced.clone());
@@ -454,7 +470,7 @@ public final class SimulatedDisk implements Disk {
 
         @Override
         public void close() {
-            // nothing to give back
+            // There are no resources to release.
         }
     }
 }

@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
-/** A log that grows at random, a store that applies it on a simulated disk, and the model of what the store must hold. */
+/**
+ * Simulates a randomly growing log and a store that applies it on a simulated disk, together with a model of what the
+ * store must contain.
+ */
 final class SimulatedWorld {
     static final int BLOCK = 64;
     static final StoreSettings SETTINGS = new StoreSettings(BLOCK, 3);
@@ -34,7 +37,10 @@ final class SimulatedWorld {
         store.recover(-1);
     }
 
-    /** One entry into log, model and store, and perhaps a bit of a checkpoint. The log and the model have it even if the power goes. */
+    /**
+     * Appends one entry to the log, the model and the store, and possibly advances a checkpoint. The log and the model
+     * have the entry even if the power fails.
+     */
     void step() {
         append();
         applyLast();
@@ -94,7 +100,7 @@ final class SimulatedWorld {
         }
     }
 
-    /** A durable checkpoint of what is applied now. */
+    /** Takes a durable checkpoint of the currently applied state. */
     void finishCheckpoint() {
         if (checkpoint != null) {
             checkpoint.finish();
@@ -105,7 +111,10 @@ final class SimulatedWorld {
         manifests.add(disk.bytes(Manifests.fileName(current.position())));
     }
 
-    /** The power is cut and comes back; the log still has every entry, as a majority fsynced it before it was applied. */
+    /**
+     * Simulates a power failure and a restart. The log still has every entry, because a majority fsynced each one
+     * before it was applied.
+     */
     void recover() {
         checkpoint = null;
         disk = disk.afterPowerCut(random);
@@ -161,7 +170,10 @@ final class SimulatedWorld {
         return ids.isEmpty() ? 0 : ids.get(random.nextInt(ids.size()));
     }
 
-    /** Operations for the files as they will be when the entry is applied; now and then one that cannot be. */
+    /**
+     * Generates random operations for the files as they will be when the entry is applied, including an occasional
+     * invalid one.
+     */
     private final class OperationsAhead {
         private long nextId;
         private int live;

@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** A replica that gets its files from another one, killed wherever it hurts. {@code -Dquorummq.test.seed=} repeats a run. */
+/**
+ * Tests importing a snapshot from another replica, with a crash or a disk error at every step.
+ * {@code -Dquorummq.test.seed=} repeats a run.
+ */
 final class SnapshotInstallationTest {
     private static final System.Logger LOG = System.getLogger(SnapshotInstallationTest.class.getName());
 
@@ -52,7 +55,7 @@ final class SnapshotInstallationTest {
                     var run = new Installation(worldSeed);
                     boolean killed = run.killedAt(cut);
                     for (long again = 1; run.killedWhileOpeningAt(again); again++) {
-                        // and then at the next step, on what that left
+                        // Crash again one step later, starting from the state that the last crash left.
                     }
                     run.startAgain();
                     if (!killed) {
@@ -289,7 +292,10 @@ final class SnapshotInstallationTest {
                 .hasMessageContaining("data/" + block.file() + " ");
     }
 
-    /** A target that is behind, empty or up to date, a source that goes on, and perhaps a power cut. */
+    /**
+     * One transfer scenario: a target that is behind, empty or up to date, a source that keeps applying entries, and
+     * possibly a power failure.
+     */
     private static final class Installation {
         private final SimulatedWorld source;
         private final SplittableRandom random;
@@ -341,7 +347,10 @@ final class SnapshotInstallationTest {
             }
         }
 
-        /** An error, or a disk that is full from there on; given up as the product does, and then the power goes. */
+        /**
+         * Injects an error or a full disk at the given step, abandons the import as the production code does, and then
+         * cuts the power. Returns whether the fault was hit.
+         */
         boolean refusedAt(long step) {
             boolean full = random.nextInt(3) == 0;
             long from = disk.steps() + step;
@@ -356,12 +365,12 @@ final class SnapshotInstallationTest {
             } catch (StoreFailure refused) {
                 return true;
             } finally {
-                olderApplied = ownLog; // what applied meanwhile is gone too
+                olderApplied = ownLog; // The store that was applying entries in the meantime is gone too.
                 disk = disk.afterPowerCut(random);
             }
         }
 
-        /** Answers whether the opening came so far. */
+        /** Cuts the power at the given step of opening the store, and returns whether that step was reached. */
         boolean killedWhileOpeningAt(long step) {
             disk.cutPowerAt(step);
             try {
@@ -374,7 +383,7 @@ final class SnapshotInstallationTest {
             }
         }
 
-        /** The log is the source's; the target redoes it from wherever it is. */
+        /** Restarts the target, which replays the source's log from its own position, and checks the result. */
         void startAgain() {
             var found = Store.open(disk, SimulatedWorld.SETTINGS);
             newState = found.applied().index() >= exported;

@@ -12,7 +12,7 @@ import java.time.Instant;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** The files of a replica can be read and tested without Raft and without a broker. */
+/** Checks that the store package can be understood and tested without Raft and without a broker. */
 final class StoreArchitectureTest {
     private static final JavaClasses CLASSES = new ClassFileImporter()
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)

@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * The store against a simple model, on a disk that loses and tears what was not fsynced. {@code -Dquorummq.test.seed=} repeats a
- * run, {@code -Dstore.simulation.effort=} multiplies its length.
+ * Tests the store against a simple model, on a disk that loses or tears data that was not fsynced.
+ * {@code -Dquorummq.test.seed=} repeats a run, and {@code -Dstore.simulation.effort=} multiplies its length.
  */
 @Tag("slow")
 final class StoreSimulationTest {
@@ -35,7 +35,7 @@ final class StoreSimulationTest {
         assertThat(steps).isGreaterThan(10_000);
     }
 
-    /** Answers the disk steps that the run took. */
+    /** Runs one simulation and returns the number of disk steps that it took. */
     private long run(long worldSeed, int entries, long cutAt) {
         return described("world " + worldSeed + ", power cut at disk step " + cutAt, () -> {
             var world = new SimulatedWorld(worldSeed);
@@ -56,7 +56,10 @@ final class StoreSimulationTest {
         });
     }
 
-    /** A reader, too, may have a file synced that has to be closed for it, and so meet the next power cut. */
+    /**
+     * Runs the final check. Even a read can hit the next power failure, because it may cause a file to be synced and
+     * closed.
+     */
     private void checkAtTheEnd(SimulatedWorld world) throws Exception {
         try {
             world.check();
@@ -182,7 +185,10 @@ final class StoreSimulationTest {
         });
     }
 
-    /** A redo sums blocks anew that it overwrites in part, and so may take damage for truth: then the hash tells. */
+    /**
+     * A replay recomputes the checksums of blocks that it partly overwrites, and may therefore accept damaged bytes. In
+     * that case the hash must reveal the damage.
+     */
     private static void assertHiddenDamageShowsInTheHash(SimulatedWorld world) {
         var restarted = world.redone(world.disk.copy());
         if (restarted.tableHash().get().sha256().equals(world.model.hash(SimulatedWorld.BLOCK))) {

@@ -12,7 +12,7 @@ import java.util.SplittableRandom;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 
-/** The store's promises one by one. */
+/** Tests each guarantee of the store individually. */
 final class StoreTest {
     private static final StoreSettings SETTINGS = new StoreSettings(64, 4);
     private static final FileId FIRST = FileId.FIRST;

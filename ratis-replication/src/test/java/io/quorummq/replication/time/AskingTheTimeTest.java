@@ -23,7 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
-/** What may happen while a leader asks what time it is. */
+/** Tests the events that can occur while a leader queries the members' clocks. */
 final class AskingTheTimeTest {
     private static final long NOON = 1_800_000_000_000L;
     private static final long HOUR = 3_600_000;

@@ -219,7 +219,7 @@ final class ClusterClockTest {
         clock.advanceTo(NOON);
     }
 
-    /** Of the wall clock, ahead of the monotonic one. */
+    /** Returns how far the wall clock is ahead of the monotonic clock, in nanoseconds. */
     private long offset() {
         return TimeUnit.MILLISECONDS.toNanos(wall) - nanos;
     }

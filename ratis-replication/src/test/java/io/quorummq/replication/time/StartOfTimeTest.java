@@ -14,7 +14,7 @@ final class StartOfTimeTest {
     private static final long HOUR = 3_600_000;
     private static final long NOON = 1_800_000_000_000L;
 
-    /** Walls in seconds from noon; what is missing did not answer. */
+    /** Wall clocks are given in seconds from noon. Members without a value did not respond. */
     @ParameterizedTest(name = "{0} members, walls {1}: {2}, settled {3}")
     @CsvSource(delimiter = '|', textBlock = """
             # all alike

@@ -17,11 +17,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the time is after stops, failovers and changes of wall clocks, on three real Raft nodes. */
+/** Tests the cluster time after shutdowns, failovers and wall clock changes, on real Raft nodes. */
 @Tag("slow")
 final class TimekeepingTest {
     private static final Duration HOUR = Duration.ofHours(1);
-    /** What an overloaded machine may need from a reading of one clock to that of another. */
+    /** The tolerance for the time that an overloaded machine may need between reading one clock and another. */
     private static final long SLACK_MILLIS = 5_000;
 
     @TempDir
@@ -39,7 +39,7 @@ final class TimekeepingTest {
             wrong.raft.open(RaftMember.Formation.RESTART);
             cluster.nodes.get(1).raft.open(RaftMember.Formation.RESTART);
             write(cluster.leader(), 2);
-            // two that contradict each other: nothing early, though one of them leads by a clock that is ahead
+            // The two nodes disagree. The time must not be early, even if the leader is the node whose clock is ahead.
             assertThat(aheadOfUs(cluster.leader())).isBetween(-SLACK_MILLIS, SLACK_MILLIS);
             cluster.nodes.get(2).raft.open(RaftMember.Formation.RESTART);
 
@@ -54,7 +54,9 @@ final class TimekeepingTest {
         }
     }
 
-    /** All wall clocks were set forward: neither a node that was started since then nor the next leader makes that the time. */
+    /**
+     * All wall clocks are set forward. Neither a node that restarts afterward nor the next leader may adopt that time.
+     */
     @Test
     void aNodeThatIsStartedWhileTheOthersRunOnIsToldTheTimeAndTheNextLeaderGoesOnFromIt() throws Exception {
         try (var cluster = new TestCluster(directory, 3, TestCluster.settings()).form()) {

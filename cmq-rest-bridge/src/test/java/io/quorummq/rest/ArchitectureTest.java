@@ -12,7 +12,7 @@ import java.time.Instant;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** Who may know whom in the HTTP bridge. */
+/** Checks the allowed dependencies between the packages of the HTTP bridge. */
 final class ArchitectureTest {
     private static final JavaClasses CLASSES = new ClassFileImporter()
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
@@ -20,7 +20,7 @@ final class ArchitectureTest {
 
     @Test
     void theBridgeDoesNotKnowArtemis() {
-        // CmqBridge only carries settings: it is what broker.xml can name
+        // CmqBridge is exempt because it only carries settings and must be a plugin that broker.xml can name.
         noClasses()
                 .that()
                 .doNotHaveSimpleName("CmqBridge")

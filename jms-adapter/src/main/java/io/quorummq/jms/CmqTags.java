@@ -8,8 +8,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The tags of a CMQ message ({@code msgTag.n}) for JMS programs: they travel in the string property
- * {@value #PROPERTY}, joined by commas.
+ * Provides the tags of a CMQ message ({@code msgTag.n}) to JMS applications. The tags are carried as a comma-separated
+ * list in the string property {@value #PROPERTY}.
  */
 public record CmqTags(List<String> tags) {
     /** The message property that holds the tags. */
@@ -20,7 +20,7 @@ public record CmqTags(List<String> tags) {
 
     private static final String SEPARATOR = ",";
 
-    /** Refuses with {@link IllegalArgumentException} what CMQ does not allow. */
+    /** Throws {@link IllegalArgumentException} if the tags violate CMQ's rules. */
     public CmqTags {
         tags = List.copyOf(tags);
         if (tags.size() > TAGS_MAX) {
@@ -40,9 +40,9 @@ public record CmqTags(List<String> tags) {
     }
 
     /**
-     * What selects the messages that have one of these tags, for a consumer of a topic:
-     * {@code context.createDurableConsumer(topic, "fruit", CmqTags.selector("apple"), false)}. A mere {@code LIKE '%apple%'}
-     * would find pineapples too.
+     * Returns a message selector that matches messages with any of the given tags, for use by a topic consumer:
+     * {@code context.createDurableConsumer(topic, "fruit", CmqTags.selector("apple"), false)}. A plain {@code LIKE
+     * '%apple%'} would also match "pineapple".
      */
     public static String selector(String... anyOf) {
         if (anyOf.length == 0) {
@@ -61,13 +61,13 @@ public record CmqTags(List<String> tags) {
                         .collect(Collectors.joining());
     }
 
-    /** The tags of a received message, none if it has no such property. */
+    /** Returns the tags of a received message. The result is empty if the message has no tags property. */
     public static CmqTags from(Message message) throws JMSException {
         var joined = message.getStringProperty(PROPERTY);
         return joined == null || joined.isEmpty() ? of() : of(joined.split(SEPARATOR, -1));
     }
 
-    /** Replaces the tags of a message that is to be sent. */
+    /** Replaces the tags of a message before it is sent. */
     public void applyTo(Message message) throws JMSException {
         message.setStringProperty(PROPERTY, String.join(SEPARATOR, tags));
     }

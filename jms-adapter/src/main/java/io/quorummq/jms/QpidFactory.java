@@ -5,7 +5,7 @@ import java.net.URI;
 import org.apache.qpid.jms.JmsConnectionFactory;
 import org.apache.qpid.jms.provider.Provider;
 
-/** Qpid's factory, whose connections have a {@link RecoveryTimeout}. */
+/** A Qpid JMS connection factory whose connections use a {@link RecoveryTimeout}. */
 final class QpidFactory extends JmsConnectionFactory {
     private static final long serialVersionUID = 1L;
 

@@ -20,25 +20,25 @@ import org.apache.qpid.jms.JmsConnectionFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes JMS connections to a QuorumMQ node, or to whichever node of a cluster leads.
+ * Creates JMS connections to a QuorumMQ node, or to the current leader of a cluster.
  *
- * <p>The URI is {@code quorummq://host1:port,host2:port?option=value&...}, {@code quorummqs://} for TLS; port 5672, with
- * TLS 5671, need not be written. Options are those of Qpid JMS, which does the work over AMQP 1.0: they begin with
- * {@code jms.}, {@code amqp.}, {@code transport.} or {@code failover.}. The secretId is the user name and the secretKey
- * the password.
+ * <p>The URI has the form {@code quorummq://host1:port,host2:port?option=value&...}; use {@code quorummqs://} for TLS.
+ * The default port is 5672, or 5671 with TLS. The options are those of Qpid JMS, which implements the connection over
+ * AMQP 1.0, and begin with {@code jms.}, {@code amqp.}, {@code transport.} or {@code failover.}. The secretId is the
+ * user name and the secretKey is the password.
  *
- * <p>A new connection goes to the network when it is first used, because until then its client id may be set;
- * {@code jms.awaitClientID=false} makes the factory connect at once. A first connection is given up after thirty rounds
- * over all hosts, some seven seconds ({@code failover.startupMaxReconnectAttempts}); a connection that was lost later is
- * sought again until it is found or closed ({@code failover.maxReconnectAttempts}). Wrong credentials are never tried
- * again.
+ * <p>A new connection does not connect until it is first used, because its client id may be set until then; with
+ * {@code jms.awaitClientID=false} the factory connects immediately. The initial connection fails after thirty rounds of
+ * attempts on all hosts, which take about seven seconds ({@code failover.startupMaxReconnectAttempts}). A connection
+ * that is lost later reconnects until it succeeds or is closed ({@code failover.maxReconnectAttempts}). An attempt that
+ * fails because of wrong credentials is never retried.
  *
- * <p>Instances do not change and serve all threads. When serialized or bound in a directory they take the secretKey
- * along in the clear.
+ * <p>Instances are immutable and thread-safe. When an instance is serialized or bound in a JNDI directory, the
+ * secretKey is included in clear text.
  */
 public final class QuorumMqConnectionFactory
         implements ConnectionFactory, QueueConnectionFactory, TopicConnectionFactory, Referenceable, Serializable {
-    /** The names of the parts that a JNDI reference to a factory has. */
+    /** The name of an entry in a JNDI reference to a factory, as are the next two constants. */
     public static final String URI = "uri";
 
     public static final String SECRET_ID = "secretId";
@@ -52,15 +52,18 @@ public final class QuorumMqConnectionFactory
     private transient JmsConnectionFactory qpid;
 
     /**
-     * A factory whose callers give secretId and secretKey with each connection.
+     * Creates a factory without default credentials. Callers pass the secretId and secretKey for each connection.
      *
-     * @throws IllegalArgumentException if the URI or one of its options is not allowed
+     * @throws IllegalArgumentException if the URI or one of its options is invalid
      */
     public QuorumMqConnectionFactory(String uri) {
         this(uri, null, null);
     }
 
-    /** As {@link #QuorumMqConnectionFactory(String)}, with the credential of connections that are given none. */
+    /**
+     * Creates a factory like {@link #QuorumMqConnectionFactory(String)}, with default credentials for connections that
+     * are created without any.
+     */
     public QuorumMqConnectionFactory(String uri, @Nullable String secretId, @Nullable String secretKey) {
         this.uri = uri;
         this.secretId = secretId;
@@ -120,7 +123,7 @@ public final class QuorumMqConnectionFactory
         return qpid.createContext(secretId, secretKey, sessionMode);
     }
 
-    /** What a directory stores of this factory. */
+    /** Returns the reference under which a JNDI directory stores this factory. */
     @Override
     public Reference getReference() {
         var reference = new Reference(getClass().getName(), QuorumMqObjectFactory.class.getName(), null);
@@ -134,7 +137,7 @@ public final class QuorumMqConnectionFactory
         return reference;
     }
 
-    /** Hosts and user, never the key. */
+    /** Returns the hosts and the secretId, but never the secretKey. */
     @Override
     public String toString() {
         return "QuorumMqConnectionFactory[" + QuorumMqUri.parse(uri) + ", secretId=" + secretId + "]";

@@ -11,10 +11,11 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Where to connect: {@code quorummq://host1:port,host2:port?option=value&...}, or {@code quorummqs://} for TLS.
+ * A parsed connection URI of the form {@code quorummq://host1:port,host2:port?option=value&...}, or
+ * {@code quorummqs://} for TLS.
  *
- * <p>Options are those of Qpid JMS and begin with {@code jms.}, {@code amqp.}, {@code transport.} or
- * {@code failover.}; {@code amqp.} and {@code transport.} options count for every host.
+ * <p>The options are those of Qpid JMS and begin with {@code jms.}, {@code amqp.}, {@code transport.} or
+ * {@code failover.}. The {@code amqp.} and {@code transport.} options apply to every host.
  */
 record QuorumMqUri(boolean tls, List<String> hosts, Map<String, String> options) {
     private static final String PLAIN = "quorummq://";
@@ -27,10 +28,10 @@ record QuorumMqUri(boolean tls, List<String> hosts, Map<String, String> options)
     private static final List<String> HOST_OPTIONS = List.of("amqp.", "transport.");
 
     /**
-     * What differs from Qpid's defaults: a connection that was lost is sought again for ever, at most 250 ms apart,
-     * because a cluster changes its leader within a second; a first connection is given up after thirty rounds over all
-     * hosts, some seven seconds, because a wrong host name must not hang the application; and a host that has fallen silent is
-     * given up after six to eight seconds instead of one to two minutes.
+     * The options that differ from Qpid's defaults. A lost connection is retried indefinitely, at intervals of at most
+     * 250 ms, because a cluster changes its leader within a second. The initial connection fails after thirty rounds of
+     * attempts on all hosts, about seven seconds, because a wrong host name must not hang the application. An
+     * unresponsive host is abandoned after six to eight seconds instead of one to two minutes.
      */
     private static final Map<String, String> DEFAULTS = Map.of(
             "failover.nested.amqp.idleTimeout", "6000",
@@ -45,7 +46,10 @@ record QuorumMqUri(boolean tls, List<String> hosts, Map<String, String> options)
         options = new LinkedHashMap<>(options);
     }
 
-    /** Refuses with {@link IllegalArgumentException} what is not of the form, and says which part and why. */
+    /**
+     * Parses a URI. Throws {@link IllegalArgumentException}, naming the invalid part and the reason, if the URI is
+     * malformed.
+     */
     static QuorumMqUri parse(String uri) {
         var tls = startsWith(uri, TLS);
         if (!tls && !startsWith(uri, PLAIN)) {
@@ -58,7 +62,7 @@ record QuorumMqUri(boolean tls, List<String> hosts, Map<String, String> options)
         return new QuorumMqUri(tls, hosts(uri, authority, tls ? TLS_PORT : PLAIN_PORT), options(uri, query));
     }
 
-    /** The same for Qpid JMS. */
+    /** Returns the equivalent Qpid JMS failover URI. */
     String toQpid() {
         var scheme = tls ? "amqps://" : "amqp://";
         var merged = new LinkedHashMap<String, String>();
@@ -72,7 +76,7 @@ record QuorumMqUri(boolean tls, List<String> hosts, Map<String, String> options)
                         .collect(Collectors.joining("&"));
     }
 
-    /** The hosts without the options, which may hold the password of a key store. */
+    /** Returns the hosts without the options, which may contain a key store password. */
     @Override
     public String toString() {
         return (tls ? TLS : PLAIN) + String.join(",", hosts);

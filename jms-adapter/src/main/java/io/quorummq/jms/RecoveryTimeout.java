@@ -9,8 +9,9 @@ import org.apache.qpid.jms.provider.ProviderWrapper;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bounds the wait for each answer while a lost connection is set up again. Qpid JMS begins a session's transaction anew then, and
- * waits for ever if that node is lost too. Its own {@code jms.requestTimeout} would also fail calls that only wait for the next leader.
+ * Limits the wait for each response while a lost connection is being recovered. During recovery, Qpid JMS restarts each
+ * session's transaction and waits forever if the new node is lost as well. Qpid's own {@code jms.requestTimeout} is not
+ * suitable, because it would also fail calls that are merely waiting for the next leader.
  */
 final class RecoveryTimeout extends ProviderWrapper<Provider> {
     private volatile @Nullable JmsConnectionInfo connection;

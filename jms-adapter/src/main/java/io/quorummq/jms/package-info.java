@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** What a JMS application puts on its class path to speak to QuorumMQ. */
+/** The client library with which JMS applications connect to QuorumMQ. */
 @NullMarked
 package io.quorummq.jms;
 

@@ -12,9 +12,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Stands between clients and a broker, and ends their connections as the death of a node does. */
+/** A proxy between clients and a broker that cuts their connections, as a node failure would. */
 final class CuttingProxy implements AutoCloseable {
-    /** An AMQP body whose value is a {@code declare}, which begins a transaction. */
+    /** The start of an AMQP body whose value is a {@code declare}, which begins a transaction. */
     private static final String DECLARE = "\0Sw\0S1";
 
     private final ServerSocket entrance = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
@@ -30,7 +30,7 @@ final class CuttingProxy implements AutoCloseable {
         return entrance.getLocalPort();
     }
 
-    /** Now, and once more in place of the next {@code declare}; returns after that. */
+    /** Cuts all connections now and again at the next {@code declare}, and returns after the second cut. */
     void cutTwice() throws IOException, InterruptedException {
         cutsAtDeclare.set(true);
         cut();
@@ -76,7 +76,7 @@ final class CuttingProxy implements AutoCloseable {
             try {
                 work.run();
             } catch (IOException cut) {
-                // as was meant
+                // This is expected when the connection is cut.
             }
         });
         thread.setDaemon(true);

@@ -14,7 +14,7 @@ import org.apache.activemq.artemis.core.settings.impl.AddressSettings;
 import org.apache.activemq.artemis.spi.core.security.ActiveMQSecurityManager;
 import org.jspecify.annotations.Nullable;
 
-/** A plain broker in memory that lets in {@code AKIDme} with {@code my-key}. */
+/** A plain in-memory Artemis broker that accepts the user {@code AKIDme} with the password {@code my-key}. */
 final class EmbeddedArtemis {
     private final ActiveMQServerImpl server;
 
@@ -22,7 +22,7 @@ final class EmbeddedArtemis {
         this.server = server;
     }
 
-    /** Port 0 takes a free one. */
+    /** Starts a broker on the given port. Port 0 selects a free one. */
     static EmbeddedArtemis start(int port) throws Exception {
         return start(port, Map.of());
     }

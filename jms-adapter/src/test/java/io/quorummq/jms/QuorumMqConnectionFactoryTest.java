@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The factory against a real broker. */
+/** Tests the connection factory against a real broker. */
 @Timeout(60)
 final class QuorumMqConnectionFactoryTest {
     private EmbeddedArtemis broker;
@@ -232,7 +232,7 @@ final class QuorumMqConnectionFactoryTest {
         var factory = new QuorumMqConnectionFactory(
                 uri() + "?amqp.saslMechanisms=SCRAM-SHA-256&transport.connectTimeout=9000", "AKIDme", "my-key");
 
-        // this broker offers PLAIN alone
+        // This broker offers only PLAIN.
         try (var connection = factory.createConnection()) {
             assertThatThrownBy(connection::start)
                     .isInstanceOf(JMSSecurityException.class)

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The next leader is lost too, while a client sets its transaction up again. */
+/** Tests recovery when the new leader also fails while a client is re-establishing its transaction. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class RecoveryTest {
     private EmbeddedArtemis broker;

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code quorummqs://} against a real broker with a certificate of its own. */
+/** Tests {@code quorummqs://} against a real broker with a self-signed certificate. */
 @Timeout(60)
 final class TlsTest {
     private static final String PASSWORD = "p&ss=w%rd";

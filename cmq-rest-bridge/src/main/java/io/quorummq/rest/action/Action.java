@@ -8,43 +8,47 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** One action of the CMQ API. Instances serve all requests at once and hold no state of their own. */
+/** One action of the CMQ API. An instance serves all requests concurrently and is stateless. */
 public interface Action {
-    /** The name that the parameter {@code Action} calls it by, without regard to case. */
+    /** Returns the name by which the {@code Action} parameter selects this action, ignoring case. */
     default String name() {
         return getClass().getSimpleName();
     }
 
     /**
-     * Does it to these queues, the caller's, without blocking. Refuses by throwing {@link io.quorummq.core.CmqException} or by a stage that fails
-     * with one; any other failure is a bug and is answered with {@link #failure()}.
+     * Performs the action on the caller's queues without blocking. A request is rejected by throwing
+     * {@link io.quorummq.core.CmqException} or by returning a stage that fails with one. Any other failure is a bug and
+     * is reported to the caller as {@link #failure()}.
      */
     CompletionStage<Reply> perform(Queues queues, Params params, Caller caller);
 
     /**
-     * The longest time for which a receive may wait for its first message, as far as its parameters tell: as long may it
-     * wait for a leader. Empty for every other action.
+     * Returns the longest time that a receive may wait for its first message according to its parameters. The request
+     * may wait equally long for a leader. Empty for all other actions.
      */
     default Optional<Duration> pollingTime(Params params) {
         return Optional.empty();
     }
 
-    /** Which of its tenant's rates it counts against. */
+    /** Returns the tenant rate limit that this action counts against. */
     default Traffic traffic() {
         return Traffic.OTHER;
     }
 
-    /** Whether it changes nothing, so that it can be done again when its answer is in doubt. */
+    /** Returns whether the action is read-only, so that it can be retried when its outcome is unknown. */
     default boolean onlyReads() {
         return false;
     }
 
-    /** Whether the log says who did it: what deletes or moves messages that the caller has not received. */
+    /**
+     * Returns whether the action is recorded in the audit log. This applies to actions that delete or move messages
+     * that the caller has not received.
+     */
     default boolean isAudited() {
         return false;
     }
 
-    /** What the caller is told when this action fails for a reason that is not theirs. */
+    /** Returns the error to report when this action fails through no fault of the caller. */
     default CmqError failure() {
         return CmqError.INTERNAL_ERROR;
     }

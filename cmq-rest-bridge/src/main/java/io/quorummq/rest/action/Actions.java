@@ -64,11 +64,16 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The one list of all CMQ actions that this server knows. */
+/** The registry of all CMQ actions that this server supports. */
 public final class Actions {
     private final Map<String, Action> byName;
 
-    /** @param advertisedAddresses what QueryQueueRoute and QueryTopicRoute answer; empty: wherever the caller reached us */
+    /**
+     * Creates the registry.
+     *
+     * @param advertisedAddresses the endpoints that QueryQueueRoute and QueryTopicRoute return; if empty, they
+     *     return the host that the caller used
+     */
     public Actions(List<String> advertisedAddresses) {
         var all = List.of(
                 new CreateQueue(),
@@ -129,7 +134,7 @@ public final class Actions {
                 .collect(Collectors.toUnmodifiableMap(action -> lower(action.name()), Function.identity()));
     }
 
-    /** The action of this name, whatever its case; refuses with 4000/10430 when there is none. */
+    /** Returns the action with this name, ignoring case. Fails with 4000/10430 if there is none. */
     public Action named(String name) {
         var action = byName.get(lower(name));
         if (action == null) {
@@ -138,7 +143,7 @@ public final class Actions {
         return action;
     }
 
-    /** The names of all actions. */
+    /** Returns the names of all actions. */
     public List<String> names() {
         return byName.values().stream().map(Action::name).sorted().toList();
     }

@@ -4,20 +4,21 @@ package io.quorummq.rest.action;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** Who sent a request, as far as an action needs to know. */
+/** The information that an action needs about the sender of a request. */
 public interface Caller {
-    /** The id of the credential that the request came with. */
+    /** Returns the ID of the request's credential. */
     String account();
 
-    /** Where this caller reaches us, as it says itself: a host, with the port where it gave one. */
+    /** Returns the host that the caller says it used to reach this server, with the port if it gave one. */
     String host();
 
-    /** How long the request has waited for somebody to lead before it got here: that is part of its polling time. */
+    /** Returns how long the request has already waited for a leader. This time counts toward its polling time. */
     Duration waited();
 
     /**
-     * Announces that the caller waits for this work, for so long at most: it is cancelled when the caller's connection
-     * closes or the server stops. Refuses with 4480/10460, and cancels the work, when too many callers wait already.
+     * Registers that the caller waits for this future for at most the given time. The future is canceled when the
+     * caller's connection closes or the server stops. If too many callers are already waiting, cancels the future and
+     * fails with 4480/10460.
      */
     void waitsFor(CompletableFuture<?> work, Duration atMost);
 }

@@ -6,11 +6,13 @@ import io.quorummq.core.queue.CmqQueue;
 import java.util.Map;
 import java.util.Optional;
 
-/** Where a dead letter comes from. CMQ has no such members; the published SDKs pass over what they do not know. */
+/**
+ * Adds the origin of a dead letter to a response. CMQ has no such members, but the published SDKs ignore unknown ones.
+ */
 public final class DeadLetterMembers {
     private DeadLetterMembers() {}
 
-    /** Adds nothing for a message that no queue gave up. */
+    /** Adds the source queue and the reason if the message is a dead letter. */
     public static void add(Optional<DeadLetter> letter, CmqQueue in, Map<String, Object> members) {
         letter.ifPresent(dead -> {
             members.put("deadLetterSourceQueue", in.queue().name().tenant().nameOf(dead.sourceQueue()));

@@ -7,11 +7,14 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Function;
 
-/** Lists as CMQ pages them: searchWord, offset and limit in, totalCount and the list out. */
+/**
+ * Implements CMQ's pagination, with searchWord, offset and limit in the request, and totalCount and the list in the
+ * response.
+ */
 public final class Pages {
     private Pages() {}
 
-    /** Which page the caller asks for; an offset needs a limit. */
+    /** Returns the page that the caller requests. An offset requires a limit. */
     public static Page.Query query(Params params) {
         var offset = params.integer("offset");
         var limit = params.integer("limit");
@@ -21,7 +24,7 @@ public final class Pages {
         return Page.Query.of(params.text("searchWord").orElse(""), offset, limit);
     }
 
-    /** The page as a list of this name, each item by its members. */
+    /** Builds a response that contains the page as a list with the given name, converting each item to its members. */
     public static <T> Reply reply(Page<T> page, String list, Function<T, Map<String, Object>> members) {
         var reply = new LinkedHashMap<String, Object>();
         reply.put("totalCount", page.total());

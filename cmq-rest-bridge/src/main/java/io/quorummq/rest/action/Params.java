@@ -16,36 +16,45 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** The parameters of one request by name; every getter refuses with CMQ's error, which names the parameter. */
+/**
+ * The named parameters of one request. Every getter rejects an invalid value with the CMQ error that names the
+ * parameter.
+ */
 public final class Params {
     private final Map<String, String> values;
 
-    /** @param values decoded; not copied, and not to be changed any more */
+    /**
+     * Wraps the given parameters.
+     *
+     * @param values the decoded parameters; not copied, and must not be modified afterwards
+     */
     public Params(Map<String, String> values) {
         this.values = values;
     }
 
-    /** All parameters as they came, for the signature. */
+    /** Returns all parameters as received, for verifying the signature. */
     public Map<String, String> all() {
         return values;
     }
 
-    /** The value of a parameter; an empty value counts as not given. */
+    /** Returns the value of a parameter. An empty value counts as absent. */
     public Optional<String> text(String name) {
         return Optional.ofNullable(values.get(name)).filter(value -> !value.isEmpty());
     }
 
-    /** Whether the parameter came with no value, which most parameters take for not given at all. */
+    /** Returns whether the parameter is present with an empty value, which most parameters treat as absent. */
     public boolean isEmpty(String name) {
         return "".equals(values.get(name));
     }
 
-    /** The value of a parameter that must be there (else 4000/10390). */
+    /** Returns the value of a required parameter. Fails with 4000/10390 if it is missing. */
     public String required(String name) {
         return text(name).orElseThrow(() -> CmqError.MISSING_PARAMETER.naming(name));
     }
 
-    /** The body of a single message: 4000/10120 when it came empty, 4000/10390 when it did not come at all. */
+    /**
+     * Returns the body of a single message. Fails with 4000/10120 if it is empty and with 4000/10390 if it is missing.
+     */
     public String messageBody() {
         if (isEmpty("msgBody")) {
             throw CmqError.EMPTY_BODY.exception();
@@ -53,7 +62,7 @@ public final class Params {
         return required("msgBody");
     }
 
-    /** The name of a queue, which must be there. */
+    /** Returns a required queue name. */
     public QueueName queueName(String name) {
         var value = required(name);
         if (!QueueName.isValid(value)) {
@@ -62,17 +71,23 @@ public final class Params {
         return new QueueName(value);
     }
 
-    /** The name of a topic, which must be there; CMQ's documents also write the parameter with a capital letter. */
+    /** Returns the required topic name. CMQ's documentation also spells this parameter with a capital letter. */
     public TopicName topicName() {
         return new TopicName(text("topicName").or(() -> text("TopicName")).orElseGet(() -> required("topicName")));
     }
 
-    /** The name of a subscription, which must be there; the Go SDKs put a blank behind the parameter where they change one. */
+    /**
+     * Returns the required subscription name. The Go SDKs append a space to the parameter's name when they change a
+     * subscription.
+     */
     public SubscriptionName subscriptionName() {
         return new SubscriptionName(text("subscriptionName ").orElseGet(() -> required("subscriptionName")));
     }
 
-    /** A whole number, if given: 4000/10360 for another text, 4000/10350 beyond 32 bits. */
+    /**
+     * Returns an optional integer. Fails with 4000/10360 if the value is not an integer and with 4000/10350 if it
+     * exceeds 32 bits.
+     */
     public OptionalInt integer(String name) {
         var value = text(name);
         if (value.isEmpty()) {
@@ -85,7 +100,10 @@ public final class Params {
         return OptionalInt.of((int) number);
     }
 
-    /** One of these words, the first if none is given (else 4000/10350). */
+    /**
+     * Returns the value, which must be one of the given words and defaults to the first. Fails with 4000/10350
+     * otherwise.
+     */
     public String oneOf(String name, String... words) {
         var word = text(name).orElse(words[0]);
         if (!List.of(words).contains(word)) {
@@ -94,7 +112,10 @@ public final class Params {
         return word;
     }
 
-    /** 1 for on and 0 for off, if given; SDKs also write true and false (else 4000/10360). */
+    /**
+     * Returns an optional flag as 1 or 0. Also accepts true and false, which some SDKs send, and fails with 4000/10360
+     * otherwise.
+     */
     public OptionalInt flag(String name) {
         return text(name).stream()
                 .mapToInt(value -> switch (value.toLowerCase(Locale.ROOT)) {
@@ -105,12 +126,12 @@ public final class Params {
                 .findFirst();
     }
 
-    /** As {@link #integer}, of 64 bits. */
+    /** Works like {@link #integer}, but for 64 bits. */
     public OptionalLong longInteger(String name) {
         return text(name).stream().mapToLong(value -> wholeNumber(name, value)).findFirst();
     }
 
-    /** A whole number between these two, which are allowed, if given (else 4000/10350). */
+    /** Returns an optional integer within the given inclusive range. Fails with 4000/10350 if it is out of range. */
     public OptionalLong within(String name, long min, long max) {
         var value = longInteger(name);
         if (value.isPresent() && (value.getAsLong() < min || value.getAsLong() > max)) {
@@ -119,12 +140,12 @@ public final class Params {
         return value;
     }
 
-    /** A whole number of 64 bits that must be there. */
+    /** Returns a required 64-bit integer. */
     public long requiredLong(String name) {
         return wholeNumber(name, required(name));
     }
 
-    /** An unsigned number of 64 bits, if given (else 4000/10360). */
+    /** Returns an optional unsigned 64-bit integer. Fails with 4000/10360 if the value is not one. */
     public Optional<Long> unsignedLong(String name) {
         return text(name).map(value -> {
             if (!isDigits(value, 0)) {
@@ -139,9 +160,9 @@ public final class Params {
     }
 
     /**
-     * The elements {@code name.n} in the order of n, which begins at 0 or 1 and has no gap (else 4000/10380). Refuses
-     * an index that is no number (4000/10310), more elements than {@code max} (4000/10370), and none (4000/10390). An
-     * element may be empty.
+     * Returns the elements {@code name.n} in index order. The index must start at 0 or 1 and have no gaps (4000/10380).
+     * Also fails if an index is not a number (4000/10310), if there are more than {@code max} elements (4000/10370), or
+     * if there are none (4000/10390). An element may be empty.
      */
     public List<String> array(String name, int max) {
         var elements = numbered(name);
@@ -155,8 +176,8 @@ public final class Params {
     }
 
     /**
-     * What was given of an array that may be left out: the values of {@code name.n}, and that of {@code name} alone, which callers
-     * write who have only one. An empty value counts as not given.
+     * Returns the elements of an optional array: the values of {@code name.n}, and that of plain {@code name}, which
+     * callers use for a single element. An empty value counts as absent.
      */
     public List<String> texts(String name) {
         var elements = numbered(name);

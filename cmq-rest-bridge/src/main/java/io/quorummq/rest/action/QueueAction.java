@@ -5,9 +5,9 @@ import io.quorummq.core.queue.CmqQueue;
 import io.quorummq.core.queue.Queues;
 import java.util.concurrent.CompletionStage;
 
-/** An action on a queue that exists: it is handed the one that {@code queueName} names, in whatever case. */
+/** An action on an existing queue. It receives the queue that {@code queueName} names, ignoring case. */
 public interface QueueAction extends Action {
-    /** As {@link Action#perform}, on this queue. */
+    /** Works like {@link Action#perform}, but on the given queue. */
     CompletionStage<Reply> perform(CmqQueue queue, Params params, Caller caller);
 
     @Override

@@ -6,30 +6,31 @@ import io.quorummq.core.CmqException;
 import java.util.Map;
 
 /**
- * What a request is answered, as data that each protocol writes in its own form.
+ * The response to a request, as data that each protocol encodes in its own format.
  *
- * @param message why it was refused; empty for a success
- * @param members what is said beside that, in this order: texts, whole numbers, and lists and maps of these; not copied
+ * @param message the error message; empty on success
+ * @param members the other members of the response in order, which are strings, integers, and lists and maps of
+ *     these; not copied
  */
 public record Reply(CmqError outcome, String message, Map<String, Object> members) {
     private static final Reply DONE = of(Map.of());
 
-    /** Success, and nothing to say about it. */
+    /** Returns a successful response without members. */
     public static Reply done() {
         return DONE;
     }
 
-    /** Success with one member. */
+    /** Returns a successful response with one member. */
     public static Reply of(String name, Object value) {
         return of(Map.of(name, value));
     }
 
-    /** Success with these members. */
+    /** Returns a successful response with the given members. */
     public static Reply of(Map<String, Object> members) {
         return new Reply(CmqError.SUCCESS, "", members);
     }
 
-    /** A refusal as CMQ words it. */
+    /** Returns an error response with CMQ's code and message. */
     public static Reply refusal(CmqException refusal) {
         return new Reply(refusal.error(), refusal.message(), Map.of());
     }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** What every CMQ action is made of: its parameters, its caller, its reply, and the one list of them all. */
+/** The types that all CMQ actions share: parameters, caller, response and the registry of actions. */
 @NullMarked
 package io.quorummq.rest.action;
 

@@ -18,8 +18,9 @@ import org.eclipse.jetty.util.Callback;
 import org.eclipse.jetty.util.thread.Scheduler;
 
 /**
- * Takes requests in and lets answers out without a thread that waits for the network: a request goes on to the resource
- * when its body is complete, and an answer leaves in one write. Refuses what cannot be a request of the API.
+ * The Jetty handler for the CMQ API, which never blocks a thread on network I/O. A request is passed to the resource
+ * once its body is complete, and a response is sent in a single write. Requests that cannot be valid API requests are
+ * rejected here.
  */
 final class ApiHandler extends Handler.Abstract {
     private static final Set<String> PATHS = Set.of("/", "/v2/index.php", "/v2/index.php/v2/index.php");
@@ -59,7 +60,8 @@ final class ApiHandler extends Handler.Abstract {
         var connection =
                 CmqEndPoint.of(request.getConnectionMetaData().getConnection().getEndPoint());
         connection.requestBegan();
-        // Before the callback: after it the next request may come in at once.
+        // Update the connection before running the callback, because the next request can arrive as soon as the
+        // callback has run.
         var done = Callback.from(connection::requestEnded, Callback.from(callback, inFlight::ended));
         if (inFlight.isDraining() || connection.holdsScarceMemory()) {
             response.getHeaders().put(CLOSE);
@@ -104,7 +106,7 @@ final class ApiHandler extends Handler.Abstract {
                 callback);
     }
 
-    /** Answers without having read the body to its end, so that the connection ends with the answer. */
+    /** Sends an error without having read the whole body, and therefore closes the connection after the response. */
     private void refuseUnread(Response response, Callback callback, CmqException refusal) {
         response.setStatus(200);
         response.getHeaders().put(CLOSE).put(JSON);

@@ -14,9 +14,10 @@ import java.time.InstantSource;
 import java.util.List;
 
 /**
- * Decides whether a request comes from who it says. In this order: what is missing (4000/10390), the form of the
- * parameters (4000/10360, 4000/10450), the id (4100/10270), then time and signature (4100/10030), which do not say which
- * of them it was; the log does. The same request may come any number of times: published SDKs repeat their nonces.
+ * Authenticates API 2.0 requests. The checks run in this order: missing parameters (4000/10390), parameter formats
+ * (4000/10360, 4000/10450), the secret ID (4100/10270), and finally timestamp and signature (4100/10030). The response
+ * does not reveal which of the last two failed, but the log does. Repeated requests are accepted, because published
+ * SDKs reuse their nonces.
  */
 final class Authentication {
     private static final String DOCUMENTED_PATH = "/v2/index.php";
@@ -56,7 +57,7 @@ final class Authentication {
             refusals.add(secretId, from(request), () -> wrongTime(timestamp, now));
             throw CmqError.AUTHENTICATION_FAILED.exception();
         }
-        // The PHP SDK asks for another path than it signs.
+        // The PHP SDK signs a different path than the one that it requests.
         var paths = request.path().equals(DOCUMENTED_PATH)
                 ? List.of(DOCUMENTED_PATH)
                 : List.of(request.path(), DOCUMENTED_PATH);

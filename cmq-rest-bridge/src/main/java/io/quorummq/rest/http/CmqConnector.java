@@ -9,13 +9,19 @@ import org.eclipse.jetty.server.ConnectionFactory;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.server.ServerConnector;
 
-/** Listens on one endpoint; its connections notice a client that leaves while its request waits. */
+/**
+ * A Jetty connector for one endpoint. Its connections detect a client that disconnects while its request is waiting.
+ */
 final class CmqConnector extends ServerConnector {
     private final Endpoint endpoint;
     private final long headMillisMax;
     private final HeaderMemory headerMemory;
 
-    /** @param headMillisMax how long the line and the headers of a request may take to come in */
+    /**
+     * Creates a connector.
+     *
+     * @param headMillisMax the maximum time to receive the request line and headers
+     */
     CmqConnector(
             Server server,
             Endpoint endpoint,

@@ -18,11 +18,11 @@ import org.eclipse.jetty.util.thread.Scheduler;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A socket that can be watched for its client's closing it while nobody reads. The server itself reads a connection
- * only between requests, and so does not notice a client that leaves while its request waits.
+ * A socket endpoint that can detect a client disconnect while no read is in progress. Jetty reads a connection only
+ * between requests, so it does not notice a client that disconnects while its request is waiting.
  *
- * <p>What such a look finds beside the end of the stream, a pipelined request or the closing of TLS, is kept and read
- * first later; the watch ends when that fills a small buffer.
+ * <p>Detection works by reading ahead. Any data found instead of the end of the stream, such as a pipelined request or
+ * a TLS close notification, is buffered and returned by the next read. Detection stops when that small buffer is full.
  */
 final class CmqEndPoint extends SocketChannelEndPoint implements ClientConnection {
     private static final int READ_AHEAD_BYTES = 1024;
@@ -54,7 +54,7 @@ final class CmqEndPoint extends SocketChannelEndPoint implements ClientConnectio
         this.headerMemory = headerMemory;
     }
 
-    /** The socket under a connection, under its TLS layer if it has one. */
+    /** Returns the socket endpoint of a connection, unwrapping the TLS layer if there is one. */
     static CmqEndPoint of(EndPoint endPoint) {
         var inner = endPoint;
         while (inner instanceof EndPoint.Wrapper wrapper) {
@@ -63,24 +63,27 @@ final class CmqEndPoint extends SocketChannelEndPoint implements ClientConnectio
         return (CmqEndPoint) inner;
     }
 
-    /** The line and the headers of a request have come in. */
+    /** Records that the request line and headers of a request have been received. */
     synchronized void requestBegan() {
         inRequest = true;
         headerBytes = 0;
         headBegan = false;
     }
 
-    /** The connection uses CMQ's TCP protocol, whose frames have a memory limit of their own. */
+    /** Records that the connection uses CMQ's TCP protocol, whose frames have a separate memory limit. */
     synchronized void switchedToTcp() {
         isHttp = false;
     }
 
-    /** Whether the connection should be closed after the current response, to free the memory for its headers. */
+    /**
+     * Returns whether the connection should be closed after the current response, to free the memory reserved for its
+     * headers.
+     */
     synchronized boolean holdsScarceMemory() {
         return reservedHeaderBytes > 0 && headerMemory.isShort();
     }
 
-    /** The request is answered: what comes now is the next one. */
+    /** Records that the response has been sent, so any further input belongs to the next request. */
     synchronized void requestEnded() {
         inRequest = false;
     }
@@ -99,7 +102,7 @@ final class CmqEndPoint extends SocketChannelEndPoint implements ClientConnectio
         }
     }
 
-    /** The client's address and port, for the log. */
+    /** Returns the client's IP address and port, for logging. */
     String remoteAddress() {
         return getRemoteSocketAddress() instanceof InetSocketAddress client && client.getAddress() != null
                 ? client.getAddress().getHostAddress() + ":" + client.getPort()
@@ -113,7 +116,10 @@ final class CmqEndPoint extends SocketChannelEndPoint implements ClientConnectio
         }
     }
 
-    /** On the selector's thread, when the socket has become readable: nobody else reads while this is watched. */
+    /**
+     * Checks for a disconnect when the socket has become readable. Runs on the selector thread; no other code reads
+     * from the socket while it is being watched.
+     */
     @Override
     public @Nullable Runnable onSelected() {
         var task = super.onSelected();
@@ -175,7 +181,10 @@ final class CmqEndPoint extends SocketChannelEndPoint implements ClientConnectio
         }
     }
 
-    /** A byte now and then keeps the idle timeout away, and each of them comes by here. */
+    /**
+     * Enforces the deadline for the request line and headers. A client could evade the idle timeout by sending an
+     * occasional byte, but every read passes through this check.
+     */
     private void refuseSlowHead() throws IOException {
         if (!headBegan) {
             headBegan = true;
@@ -200,7 +209,7 @@ final class CmqEndPoint extends SocketChannelEndPoint implements ClientConnectio
         return whenClosed != null;
     }
 
-    /** What to run because the client has closed, if it has. */
+    /** Reads ahead and returns the task to run if the client has closed the connection, or null otherwise. */
     private synchronized @Nullable Runnable lookAhead() {
         var task = whenClosed;
         if (task == null) {

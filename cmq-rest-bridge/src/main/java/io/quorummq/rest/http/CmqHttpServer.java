@@ -24,14 +24,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves the CMQ HTTP API on all configured endpoints: from {@link #start} to {@link #close}, both called once, by one
- * thread.
+ * Serves the CMQ HTTP API on all configured endpoints. {@link #start} and {@link #close} must each be called once, by
+ * the same thread.
  */
 public final class CmqHttpServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(CmqHttpServer.class);
     private static final int ACCEPT_QUEUE = 1024;
 
-    /** A connection keeps its buffer while a receive waits; most requests fit into this. */
+    /** Small because a connection keeps its buffer during a long poll. Most requests fit in this size. */
     private static final int INPUT_BUFFER_BYTES = 4096;
 
     private final RestSettings settings;
@@ -42,13 +42,15 @@ public final class CmqHttpServer implements AutoCloseable {
     private final List<CmqConnector> connectors = new ArrayList<>();
 
     /**
-     * @param requests has them answered; closed with this
-     * @param clock decides how old a signed request is
+     * Creates the server without opening any ports.
+     *
+     * @param requests processes the requests; it is closed when this server is closed
+     * @param clock the clock used to check the age of signed requests
      */
     public CmqHttpServer(RestSettings settings, Requests requests, Credentials credentials, InstantSource clock) {
         this.settings = settings;
         this.requests = requests;
-        // each endpoint keeps one to accept and one to select
+        // Each endpoint permanently occupies one acceptor thread and one selector thread.
         this.server = new Server(new HttpThreads(settings.maxThreads()
                 + 2 * (settings.endpoints().size() + (settings.tcpPort().isPresent() ? 1 : 0))));
         var logins = new TcpLogins(credentials, clock);
@@ -65,12 +67,14 @@ public final class CmqHttpServer implements AutoCloseable {
         server.setErrorHandler(new BareErrors());
     }
 
-    /** Throws {@link EndpointException} when a key store cannot be used; opens nothing. */
+    /**
+     * Validates the settings without opening any ports. Throws {@link EndpointException} if a key store cannot be used.
+     */
     public static void check(RestSettings settings) {
         settings.endpoints().stream().filter(Endpoint::tls).forEach(endpoint -> tls(endpoint, settings));
     }
 
-    /** Listens; throws {@link EndpointException}, and listens nowhere, when one endpoint cannot be opened. */
+    /** Starts listening. If any endpoint cannot be opened, closes all of them and throws {@link EndpointException}. */
     public void start() {
         try {
             for (var endpoint : settings.endpoints()) {
@@ -101,7 +105,7 @@ public final class CmqHttpServer implements AutoCloseable {
         server.addConnector(connector);
     }
 
-    /** Where it speaks HTTP, in the order of the settings, with the ports that were really bound. */
+    /** Returns the URLs of the HTTP endpoints in configuration order, with the ports that were actually bound. */
     public List<URI> endpoints() {
         return connectors.stream()
                 .limit(settings.endpoints().size())
@@ -109,7 +113,10 @@ public final class CmqHttpServer implements AutoCloseable {
                 .toList();
     }
 
-    /** Stops: no new connections, and the requests end as {@link Requests#close} says. */
+    /**
+     * Stops accepting connections, ends in-flight requests as described in {@link Requests#close}, and stops the
+     * server.
+     */
     @Override
     public void close() {
         connectors.forEach(CmqConnector::close);
@@ -126,7 +133,8 @@ public final class CmqHttpServer implements AutoCloseable {
         http.setSendServerVersion(false);
         http.setSendXPoweredBy(false);
         http.setInputBufferSize(INPUT_BUFFER_BYTES);
-        http.setHeaderCacheSize(0); // the cache takes 100 KB for each connection from its second request on
+        // From a connection's second request on, the cache would take 100 KB per connection.
+        http.setHeaderCacheSize(0);
         http.setRequestHeaderSize(settings.maxHeaderBytes());
         var http1 = new HttpConnectionFactory(http);
         if (!endpoint.tls()) {
@@ -142,7 +150,10 @@ public final class CmqHttpServer implements AutoCloseable {
                 settings.keyStorePassword().orElseThrow());
     }
 
-    /** TLS by the certificate in a PKCS12 file; throws {@link EndpointException} when that cannot be used. */
+    /**
+     * Creates a TLS context from the certificate in a PKCS12 file. Throws {@link EndpointException} if the file cannot
+     * be used.
+     */
     public static SslContextFactory.Server tls(Endpoint endpoint, Path keyStore, String password) {
         var tls = new SslContextFactory.Server();
         tls.setKeyStoreType("PKCS12");

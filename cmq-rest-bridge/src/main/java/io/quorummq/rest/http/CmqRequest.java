@@ -5,13 +5,13 @@ import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.server.Request;
 
 /**
- * A request as it came over the wire, before anything of it is believed.
+ * An HTTP request as received, before validation and authentication.
  *
  * @param method GET or POST
- * @param host the Host header as received, empty when there was none
- * @param path as sent, not decoded
- * @param query as sent, not decoded
- * @param connection what the request came by
+ * @param host the Host header as received, or an empty string if there was none
+ * @param path the raw, undecoded path
+ * @param query the raw, undecoded query string
+ * @param connection the connection on which the request arrived
  */
 record CmqRequest(String method, String host, String path, String query, CmqEndPoint connection) {
     static CmqRequest of(Request request) {

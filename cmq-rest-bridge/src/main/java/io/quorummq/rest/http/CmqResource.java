@@ -19,7 +19,10 @@ import java.util.concurrent.CompletionStage;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.util.HostPort;
 
-/** The one resource of the API, on every path that SDKs use: parses a request, checks its signature, has it answered. */
+/**
+ * The single JAX-RS resource of the API, which serves every path that the SDKs use. It parses a request, verifies its
+ * signature and dispatches it.
+ */
 @Path("{path: .*}")
 @Produces("application/json;charset=utf-8")
 public final class CmqResource {
@@ -38,13 +41,16 @@ public final class CmqResource {
         this.answers = answers;
     }
 
-    /** A request whose parameters are its query. */
+    /** Handles a request whose parameters are in the query string. */
     @GET
     public void get(ContainerRequestContext context, @Suspended AsyncResponse response) {
         answer(context, new byte[0], response);
     }
 
-    /** A request whose parameters are its body, whatever type it says to be of; its query is not looked at. */
+    /**
+     * Handles a request whose parameters are in the body, regardless of the declared content type. The query string is
+     * ignored.
+     */
     @POST
     public void post(ContainerRequestContext context, @Suspended AsyncResponse response) throws IOException {
         answer(context, context.getEntityStream().readAllBytes(), response);
@@ -62,7 +68,7 @@ public final class CmqResource {
         });
     }
 
-    /** One request on its way to its answer. */
+    /** The state of one API 2.0 request while it is being processed. */
     private final class Call {
         private final long id = requests.nextId();
         private final CmqRequest request;
@@ -90,7 +96,7 @@ public final class CmqResource {
             return new CheckedRequest(id, clientRequestId, params.required("Action"), params.all(), route());
         }
 
-        /** What routes answer, where the TCP SDK then connects. */
+        /** Returns the endpoint that route queries report, which the TCP SDK then connects to. */
         private String route() {
             return tcpPort.isEmpty() || request.host().isEmpty()
                     ? request.host()

@@ -3,16 +3,16 @@ package io.quorummq.rest.http;
 
 import java.net.URI;
 
-/** Where the server listens: plain or with TLS, on an address and a port (0: any free one). */
+/** An endpoint on which the server listens: a host and a port, with or without TLS. Port 0 selects any free port. */
 public record Endpoint(boolean tls, String host, int port) {
-    /** Refuses what is no port. */
+    /** Rejects a port that is out of range. */
     public Endpoint {
         if (port < 0 || port > 65_535) {
             throw new IllegalArgumentException("port " + port + " is not between 0 and 65535");
         }
     }
 
-    /** Of {@code host:port}, plain, or of a URL without a path. */
+    /** Parses either {@code host:port}, which means plain HTTP, or a URL without a path. */
     static Endpoint parse(String text) {
         var uri = URI.create(text.contains("://") ? text : "http://" + text);
         var tls = "https".equals(uri.getScheme());
@@ -22,7 +22,7 @@ public record Endpoint(boolean tls, String host, int port) {
         return new Endpoint(tls, uri.getHost(), uri.getPort());
     }
 
-    /** The endpoint as a client writes it, with the port that was really bound. */
+    /** Returns the URL that a client uses for this endpoint, with the port that was actually bound. */
     public URI uri(int boundPort) {
         var literal = host.indexOf(':') >= 0 && !host.startsWith("[") ? "[" + host + "]" : host;
         return URI.create((tls ? "https" : "http") + "://" + literal + ":" + boundPort);

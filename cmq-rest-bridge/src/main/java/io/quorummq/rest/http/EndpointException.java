@@ -1,7 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.rest.http;
 
-/** An endpoint that cannot be opened: its port is in use, its address is not ours, its key store does not open. */
+/**
+ * Thrown when an endpoint cannot be opened because its port is in use, its IP address is not local, or its key store
+ * cannot be loaded.
+ */
 public final class EndpointException extends RuntimeException {
     private final Endpoint endpoint;
 
@@ -10,7 +13,7 @@ public final class EndpointException extends RuntimeException {
         this.endpoint = endpoint;
     }
 
-    /** Which endpoint it is. */
+    /** Returns the endpoint that could not be opened. */
     public Endpoint endpoint() {
         return endpoint;
     }

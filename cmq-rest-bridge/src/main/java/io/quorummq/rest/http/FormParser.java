@@ -11,8 +11,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Parses {@code a=b&c=d} with percent-encoded UTF-8; a plus is a blank. Refuses bad escapes and bytes that are not UTF-8
- * (4000/10420), a parameter that comes twice (4000/10330), and too many of them (4000/10000).
+ * Parses {@code a=b&c=d} in percent-encoded UTF-8, where a plus sign stands for a space. Rejects invalid escapes and
+ * invalid UTF-8 (4000/10420), duplicate parameters (4000/10330) and too many parameters (4000/10000).
  */
 final class FormParser {
     private static final int PARAMETERS_MAX = 256;
@@ -27,7 +27,11 @@ final class FormParser {
         this.decoded = new byte[form.length];
     }
 
-    /** @param what "query" or "body", for the refusals */
+    /**
+     * Parses the form into its parameters.
+     *
+     * @param what "query" or "body", for use in error messages
+     */
     static Map<String, String> parse(byte[] form, String what) {
         return new FormParser(form, what).parameters();
     }

@@ -9,8 +9,9 @@ import org.eclipse.jetty.util.component.AbstractLifeCycle;
 import org.eclipse.jetty.util.thread.ThreadPool;
 
 /**
- * Jetty's threads, of which few are awake. Its own pool sets all to work for a crowd of callers; they then take the processors from each
- * other, from the log, and from the compiler of a new node.
+ * A thread pool for Jetty that keeps only a few threads active. Under a burst of requests, Jetty's default pool
+ * activates all its threads, which then compete for CPU with each other, with the Raft log, and with the JIT compiler
+ * on a freshly started node.
  */
 final class HttpThreads extends AbstractLifeCycle implements ThreadPool {
     private static final int STOP_SECONDS_MAX = 2;

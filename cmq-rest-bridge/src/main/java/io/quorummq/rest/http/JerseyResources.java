@@ -28,8 +28,9 @@ import org.glassfish.jersey.server.spi.ContainerResponseWriter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * JAX-RS resources right behind Jetty, without servlets between: a request comes with its whole body and leaves with its
- * whole answer, so that no thread waits for the network. Headers are not looked at: SDKs send some that nobody can parse.
+ * Runs JAX-RS resources directly on Jetty, without a servlet layer. A request is passed in with its complete body and
+ * the response is buffered in full, so no thread blocks on network I/O. Request headers are not passed to Jersey,
+ * because some SDKs send headers that cannot be parsed.
  */
 public final class JerseyResources {
     private static final URI BASE = URI.create("http://localhost/");
@@ -37,15 +38,19 @@ public final class JerseyResources {
             CommonProperties.FEATURE_AUTO_DISCOVERY_DISABLE, true,
             CommonProperties.PROVIDER_DEFAULT_DISABLE, "ALL",
             ServerProperties.WADL_FEATURE_DISABLE, true,
-            // What a resource throws is answered by OneWrite alone, not by Jersey once more.
+            // Only {@code OneWrite} responds to an exception from a resource; Jersey must not send a second response.
             ServerProperties.RESPONSE_SET_STATUS_OVER_SEND_ERROR, true,
-            // A method that takes the request itself is warned of as one that takes a body.
+            // Validation would warn that a method that takes the request as a parameter consumes a body.
             ServerProperties.RESOURCE_VALIDATION_DISABLE, true);
     private static final SecurityContext ANYONE = new Anyone();
 
     private final ApplicationHandler application;
 
-    /** @param resource has JAX-RS' annotations, and serves all requests at once */
+    /**
+     * Creates a Jersey application for one resource.
+     *
+     * @param resource an object with JAX-RS annotations, which serves all requests concurrently
+     */
     public JerseyResources(Object resource) {
         var annotated = Resource.from(resource.getClass());
         application = new ApplicationHandler(new ResourceConfig()
@@ -53,7 +58,10 @@ public final class JerseyResources {
                 .addProperties(SETTINGS));
     }
 
-    /** Registered as an object, a resource serves too, but Jersey warns at each start that it is ignored. */
+    /**
+     * Builds a resource model whose methods are handled by the given object. Registering the object directly also
+     * works, but Jersey then warns at every start that it is ignored.
+     */
     private static Resource servedBy(Object object, Resource annotated) {
         var resource = Resource.builder(annotated.getPath());
         for (var method : annotated.getResourceMethods()) {
@@ -63,10 +71,13 @@ public final class JerseyResources {
         return resource.build();
     }
 
-    /** Has the resource for its path answer a request, which the resource finds as a property under its class' name. */
+    /**
+     * Dispatches a request to the resource for its path. The resource can obtain the Jetty request from the property
+     * named after the request's class.
+     */
     public void answer(Request request, byte[] body, Response response, Callback callback) {
         try {
-            // Jetty leaves out the body of an answer to HEAD, and says its length.
+            // Treat HEAD as GET: Jetty omits the body of the response but still reports its length.
             var method = HttpMethod.HEAD.is(request.getMethod()) ? HttpMethod.GET.asString() : request.getMethod();
             var context = new ContainerRequest(
                     BASE, uri(request), method, ANYONE, new MapPropertiesDelegate(), application.getConfiguration());
@@ -81,7 +92,7 @@ public final class JerseyResources {
 
     private static URI uri(Request request) {
         var path = Request.getPathInContext(request);
-        // JAX-RS overlooks one slash at the end, but /metrics/ is not /metrics.
+        // JAX-RS ignores one trailing slash, but /metrics/ must not match /metrics.
         var exact = path.endsWith("/") && path.length() > 1 ? path + "/" : path;
         try {
             return new URI(BASE.getScheme(), BASE.getHost(), exact, null);
@@ -138,7 +149,10 @@ public final class JerseyResources {
         }
     }
 
-    /** Who calls is for a resource to find out, from what the request says. */
+    /**
+     * A security context without a user. Each resource authenticates the caller itself, from the contents of the
+     * request.
+     */
     private static final class Anyone implements SecurityContext {
         @Override
         public @Nullable Principal getUserPrincipal() {

@@ -14,8 +14,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Writes replies as JSON, with the members that every answer has and the types that the published SDKs insist on. Nodes
- * answer each other so as well.
+ * Serializes replies as JSON, with the fields that every response has and the value types that the published SDKs
+ * require. Nodes use the same format for responses to forwarded requests.
  */
 public final class JsonAnswers implements PeerAnswers {
     private static final JsonFactory JSON = new JsonFactory();
@@ -26,7 +26,12 @@ public final class JsonAnswers implements PeerAnswers {
 
     private final boolean gatewayErrors;
 
-    /** @param gatewayErrors whether refusals look as behind Tencent's API gateway: code 4000, the real one in the text */
+    /**
+     * Creates a serializer.
+     *
+     * @param gatewayErrors whether to format errors as Tencent's API gateway does, with code 4000 and the actual
+     *     code in the message
+     */
     public JsonAnswers(boolean gatewayErrors) {
         this.gatewayErrors = gatewayErrors;
     }

@@ -15,9 +15,9 @@ import org.eclipse.jetty.util.thread.Scheduler;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the body of one request without blocking, bounded in size, in time, and in memory together with all others. A
- * body that is a little too large is read to its end and thrown away, because a client that is still sending would not
- * see the answer.
+ * Reads the body of one request without blocking, subject to a size limit, a timeout, and a memory limit shared by all
+ * requests. A moderately oversized body is read to its end and discarded, because a client that is still sending would
+ * not see the error response.
  */
 final class RequestBody extends CompletableFuture<byte[]> implements Runnable {
     private static final int FIRST_BYTES = 4096;
@@ -38,8 +38,9 @@ final class RequestBody extends CompletableFuture<byte[]> implements Runnable {
     }
 
     /**
-     * Completes with the whole body, or fails: with {@link CmqException} when it is too large (4000/10420) or there is
-     * no memory for it now (4480/10460), else with what the connection suffered.
+     * Starts reading the body. The result completes with the whole body. It fails with {@link CmqException} if the body
+     * is too large (4000/10420) or no memory is currently available (4480/10460), and otherwise with the connection's
+     * error.
      */
     static RequestBody read(Request request, Bounds bounds, Scheduler scheduler) {
         var body = new RequestBody(request, bounds, scheduler);
@@ -47,7 +48,7 @@ final class RequestBody extends CompletableFuture<byte[]> implements Runnable {
         return body;
     }
 
-    /** Gives back the memory; to be called once the body is no longer needed. */
+    /** Releases the reserved memory. Must be called once the body is no longer needed. */
     void release() {
         bounds.reservedBytes.addAndGet(-reserved);
         reserved = 0;
@@ -91,7 +92,7 @@ final class RequestBody extends CompletableFuture<byte[]> implements Runnable {
         }
     }
 
-    /** Whether reading goes on. */
+    /** Appends or discards a chunk of the body, and returns whether reading should continue. */
     private boolean take(ByteBuffer content) {
         var more = content.remaining();
         if (discarded > 0 || more > bounds.bodyBytes - length) {
@@ -152,7 +153,7 @@ final class RequestBody extends CompletableFuture<byte[]> implements Runnable {
         }
     }
 
-    /** What binds all bodies of a server. */
+    /** The limits that apply to all request bodies of a server. */
     static final class Bounds {
         private final int bodyBytes;
         private final long discardedBytes;

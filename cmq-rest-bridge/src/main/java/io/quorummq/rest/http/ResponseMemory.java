@@ -11,14 +11,17 @@ import java.util.function.LongSupplier;
 import org.eclipse.jetty.io.EndPoint;
 
 /**
- * Limits the heap for responses that are waiting for their clients to read them. Above the limit, the connections with the oldest
+ * Limits the heap used by responses that clients have not read yet. Above the limit, the connections with the oldest
  * responses are closed. The messages in those responses are redelivered when their leases expire.
  */
 final class ResponseMemory {
-    /** Smaller responses are part of the cost of a connection. */
+    /** Smaller responses are not counted, because they are included in the fixed cost of a connection. */
     private static final int COUNTED_BYTES_MIN = 4096;
 
-    /** A younger response is probably being read, and is dropped only if the limit is exceeded by {@link #BURST_FACTOR}. */
+    /**
+     * A response younger than this is probably being read, so it is dropped only if the limit is exceeded by a factor
+     * of {@link #BURST_FACTOR}.
+     */
     private static final Duration SLOW = Duration.ofSeconds(2);
 
     private static final int BURST_FACTOR = 4;
@@ -33,7 +36,10 @@ final class ResponseMemory {
         this.nanoTicker = nanoTicker;
     }
 
-    /** Counts a response that is about to be written. The result must be run when the write has ended, successfully or not. */
+    /**
+     * Accounts for a response that is about to be written. The returned task must be run when the write has ended,
+     * successfully or not.
+     */
     Runnable add(EndPoint connection, int size) {
         if (size < COUNTED_BYTES_MIN) {
             return () -> {};

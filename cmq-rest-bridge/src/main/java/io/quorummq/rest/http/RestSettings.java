@@ -18,24 +18,26 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * How the CMQ HTTP API is served.
+ * The settings of the CMQ HTTP API.
  *
- * @param endpoints where it listens
- * @param tcpPort where the TCP protocol is spoken alone, on the host of the first endpoint; all plain endpoints speak it too
- * @param keyStore PKCS12 file with the certificate of the TLS endpoints
- * @param maxConnections more connections than this wait to be accepted
- * @param maxThreads threads that work on requests; none waits for a message
- * @param maxHeaderBytes most bytes of a request's line and headers, a GET's parameters included
- * @param maxRequestBytes most bytes of a request's body
- * @param maxBodyMemoryBytes most bytes of all request bodies that are held at once
- * @param maxResponseMemoryBytes limit for all responses that their clients have not yet read
- * @param idleTimeout how long a connection may rest within or between requests; longer than the longest poll
- * @param requestTimeout how long the body of a request may take to come in, and a megabyte of answer to go out
- * @param timestampWindow how far a request's Timestamp may be from our clock
- * @param gatewayErrors whether refusals look as behind Tencent's API gateway: code 4000, the real one in the text
- * @param requests what does not depend on HTTP
- * @param push how requests to the endpoints of subscriptions leave the node
- * @param limits CMQ's bounds
+ * @param endpoints the endpoints to listen on
+ * @param tcpPort a dedicated port for the TCP protocol, on the host of the first endpoint; all endpoints without
+ *     TLS also serve that protocol
+ * @param keyStore the PKCS12 file with the certificate for the TLS endpoints
+ * @param maxConnections the maximum number of connections; further connections wait to be accepted
+ * @param maxThreads the maximum number of threads that process requests; a long poll does not occupy a thread
+ * @param maxHeaderBytes the maximum size of the request line and headers, including the parameters of a GET request
+ * @param maxRequestBytes the maximum size of a request body
+ * @param maxBodyMemoryBytes the maximum total size of all request bodies held in memory
+ * @param maxResponseMemoryBytes the maximum total size of all responses that clients have not read yet
+ * @param idleTimeout how long a connection may be idle during or between requests; longer than the longest poll
+ * @param requestTimeout the time allowed for receiving a request body, and for sending each megabyte of a response
+ * @param timestampWindow the maximum difference between a request's Timestamp and this node's clock
+ * @param gatewayErrors whether to format errors as Tencent's API gateway does, with code 4000 and the actual code
+ *     in the message
+ * @param requests the request settings that are independent of HTTP
+ * @param push the settings for outbound requests to subscription endpoints
+ * @param limits the limits of the CMQ API
  */
 public record RestSettings(
         List<Endpoint> endpoints,
@@ -55,14 +57,14 @@ public record RestSettings(
         RequestSettings requests,
         PushSettings push,
         Limits limits) {
-    /** The measured heap for a waiting receive and its connection. An idle connection takes a third of this. */
+    /** The measured heap usage of a long poll and its connection. An idle connection uses a third of this. */
     private static final int LONG_POLL_BYTES = 14_000;
 
     private static final int LONG_POLLS_MAX = 20_000;
     private static final long BODY_MEMORY_BYTES_MIN = 16 << 20;
     private static final long BODY_MEMORY_BYTES_MAX = 64 << 20;
 
-    /** Copies the list, and refuses a TLS endpoint without a key store. */
+    /** Copies the endpoint list, and rejects a TLS endpoint without a key store. */
     public RestSettings {
         endpoints = List.copyOf(endpoints);
         if (endpoints.stream().anyMatch(Endpoint::tls) && (keyStore.isEmpty() || keyStorePassword.isEmpty())) {
@@ -122,7 +124,7 @@ public record RestSettings(
         return settings;
     }
 
-    /** The plain port, the TLS port if given, and the list of further ones. */
+    /** Returns the plain HTTP endpoint, the HTTPS endpoint if configured, and any additional endpoints. */
     private static List<Endpoint> endpoints(PluginProperties read) {
         var host = read.text("host").orElse("127.0.0.1");
         var endpoints = new ArrayList<Endpoint>();

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The header {@code Authorization} of API 3.0. */
+/** The parsed {@code Authorization} header of an API 3.0 request. */
 record Tc3Signature(String secretId, String date, String service, String signedHeaders, String signature) {
     private static final String ALGORITHM = "TC3-HMAC-SHA256";
     private static final String END = "tc3_request";
@@ -32,13 +32,16 @@ record Tc3Signature(String secretId, String date, String service, String signedH
                 : Optional.empty();
     }
 
-    /** The SDK for Node signs the host without its port. */
+    /**
+     * Returns whether the request was signed with the given key. The host is tried with and without its port, because
+     * the Node.js SDK signs it without.
+     */
     boolean isBy(String key, CmqRequest request, UnaryOperator<String> headers, long timestamp, byte[] body) {
         var derived = ("TC3" + key).getBytes(UTF_8);
         for (var step : List.of(date, service, END)) {
             derived = SignatureMethod.HMAC_SHA256.mac(derived, step);
         }
-        // the sender's choice, which the signature covers
+        // The sender chooses whether the payload is signed, and the signature covers that choice.
         var isUnsigned = headers.apply("X-TC-Content-SHA256").equals(UNSIGNED);
         var payload = sha256(isUnsigned ? UNSIGNED.getBytes(UTF_8) : body);
         for (var host : List.of(request.host(), request.host().replaceFirst(":[0-9]+$", ""))) {

@@ -24,15 +24,19 @@ import org.eclipse.jetty.util.IteratingCallback;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries the frames of a {@link TcpSession}: two zeros, the whole length in four bytes with the lowest first, and the message.
- * A client that has much unanswered, or does not read its answers, is not read.
+ * A connection that carries the frames of a {@link TcpSession}. A frame consists of two zero bytes, the total length as
+ * a four-byte little-endian integer, and the message. Reading is paused while the client has too many outstanding
+ * requests or does not read its responses.
  */
 final class TcpConnection extends AbstractConnection implements Connection.UpgradeTo {
     private static final int HEAD_BYTES = 6;
     private static final int LOGIN_BYTES_MAX = 4096;
     private static final int HELD_BYTES_MAX = 4 << 20;
 
-    /** What a request counts for beside its bytes, so that small ones are bounded too. */
+    /**
+     * A fixed overhead charged for each request in addition to its size, so that the number of small requests is
+     * limited too.
+     */
     private static final int REQUEST_BYTES = 4096;
 
     private final CmqEndPoint endPoint;
@@ -50,8 +54,11 @@ final class TcpConnection extends AbstractConnection implements Connection.Upgra
     private @Nullable ByteBuffer frame;
 
     /**
-     * @param heldBytes a connection is not read while its unanswered requests and unread responses take this much
-     * @param free what the frames of all connections may still take of the memory
+     * The limits that apply to all TCP connections.
+     *
+     * @param heldBytes reading from a connection is paused while its outstanding requests and unread responses take
+     *     this many bytes
+     * @param free the remaining memory for the frames of all connections
      */
     record Bounds(int frameBytes, long heldBytes, AtomicLong free, ResponseMemory responses) {
         private static final int AROUND_BODIES_BYTES = 64 << 10;
@@ -113,7 +120,7 @@ final class TcpConnection extends AbstractConnection implements Connection.Upgra
         }
     }
 
-    /** Takes what is there of one frame; answers whether more is to be read. */
+    /** Consumes the available input for one frame, and returns whether reading should continue. */
     private boolean readOn() throws IOException {
         var target = frame == null ? head : frame;
         var count = Math.min(input.remaining(), target.remaining());
@@ -127,7 +134,7 @@ final class TcpConnection extends AbstractConnection implements Connection.Upgra
             return true;
         }
         frame = null;
-        // each frame has the time of a request's head
+        // Restart the header deadline, which applies to each frame separately.
         endPoint.requestBegan();
         endPoint.requestEnded();
         perform(target.flip());
@@ -154,7 +161,8 @@ final class TcpConnection extends AbstractConnection implements Connection.Upgra
 
     private void perform(ByteBuffer request) throws IOException {
         if (inFlight.isDraining()) {
-            // not done, and not answered: the client repeats it elsewhere. What is under way gets its answer first
+            // Drop the request without a response, so that the client retries it on another node. In-flight requests
+            // receive their responses before the connection is closed.
             bounds.free.addAndGet(reserved.getAndSet(0));
             if (unanswered.get() == 0) {
                 throw new IOException("this node is shutting down");
@@ -188,7 +196,8 @@ final class TcpConnection extends AbstractConnection implements Connection.Upgra
 
     private void send(byte[] message, Runnable whenGone) {
         var length = HEAD_BYTES + message.length;
-        // a small receive can bring a megabyte: when memory runs out, those go that are behind with reading
+        // A small receive request can produce a megabyte of response. When memory runs out, close the connections that
+        // are behind with reading.
         var isShort = bounds.free.addAndGet(-length) < 0;
         if (held.getAndAdd(length) > HELD_BYTES_MAX && isShort) {
             close();
@@ -222,7 +231,7 @@ final class TcpConnection extends AbstractConnection implements Connection.Upgra
         session.closed();
     }
 
-    /** Writes one frame after the other. It goes on after a failure, so that each is accounted for. */
+    /** Writes frames sequentially. It continues after a failure, so that the memory of every frame is released. */
     private final class Writer extends IteratingCallback {
         @Override
         protected IteratingCallback.Action process() {

@@ -10,7 +10,10 @@ import org.eclipse.jetty.server.AbstractConnectionFactory;
 import org.eclipse.jetty.server.ConnectionFactory;
 import org.eclipse.jetty.server.Connector;
 
-/** Has Jetty serve CMQ's TCP protocol: on a port of its own, and beside HTTP, no request of which begins with a zero. */
+/**
+ * The Jetty connection factory for CMQ's TCP protocol. It serves a dedicated port and also shares ports with HTTP,
+ * which is possible because no HTTP request begins with a zero byte.
+ */
 final class TcpConnections extends AbstractConnectionFactory implements ConnectionFactory.Detecting {
     private final Requests requests;
     private final TcpLogins logins;

@@ -9,7 +9,7 @@ import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
 import org.eclipse.jetty.util.thread.Scheduler;
 
-/** An answer that leaves in one write; a client that reads a long one too slowly is cut off. */
+/** A response that is sent in a single write. A client that reads a large response too slowly is disconnected. */
 final class TimedResponse extends Response.Wrapper {
     private static final int SMALL_BYTES = 1 << 16;
 

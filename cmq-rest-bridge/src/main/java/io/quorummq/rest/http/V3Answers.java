@@ -7,7 +7,10 @@ import io.quorummq.rest.json.JsonValues;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** Writes replies in the envelope of API 3.0, whose codes are words; CMQ's module code stays in the message. */
+/**
+ * Serializes replies in the API 3.0 envelope, which uses textual error codes. CMQ's module code remains in the error
+ * message.
+ */
 final class V3Answers {
     private V3Answers() {}
 

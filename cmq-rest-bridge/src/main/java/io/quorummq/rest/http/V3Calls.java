@@ -22,7 +22,7 @@ import java.util.concurrent.CompletionStage;
 import org.eclipse.jetty.server.Request;
 import org.jspecify.annotations.Nullable;
 
-/** Requests of API 3.0: checks their signature, and has them answered. */
+/** Verifies the signatures of API 3.0 requests and dispatches them. */
 final class V3Calls {
     private static final String ACTION = "X-TC-Action";
     private static final long WINDOW_SECONDS = 300;
@@ -52,7 +52,10 @@ final class V3Calls {
                         : V3Answers.write(reply, call.code, call.id));
     }
 
-    /** {@code {"Filters": [{"Name": "x"}]}} becomes {@code filters.0.Name=x}. */
+    /**
+     * Flattens a JSON value into parameters. For example, {@code {"Filters": [{"Name": "x"}]}} becomes
+     * {@code filters.0.Name=x}.
+     */
     private static void flatten(String name, Object value, Map<String, String> flat) {
         if (value instanceof Map<?, ?> members) {
             members.forEach((member, inner) -> flatten(name + "." + member, inner, flat));
@@ -74,7 +77,7 @@ final class V3Calls {
         private final CmqRequest request;
         private final byte[] body;
 
-        /** Of a refusal that API 3.0 tells more exactly than CMQ. */
+        /** The API 3.0 error code, if it is more specific than the code derived from the CMQ error. */
         private @Nullable String code;
 
         Call(Request http, byte[] body) {

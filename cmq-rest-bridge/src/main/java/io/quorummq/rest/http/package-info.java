@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** The HTTP server: connections, parsing, signatures, and the JSON of the answers. */
+/** The HTTP server: connection handling, request parsing, signature verification and JSON responses. */
 @NullMarked
 package io.quorummq.rest.http;
 

@@ -15,7 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** JSON as maps, lists, texts, whole numbers and booleans. */
+/** Converts between JSON and maps, lists, strings, integers and booleans. */
 public final class JsonValues {
     private static final JsonFactory JSON = JsonFactory.builder()
             .streamReadConstraints(StreamReadConstraints.builder()
@@ -28,7 +28,9 @@ public final class JsonValues {
 
     private JsonValues() {}
 
-    /** Leaves out what is null; refuses with 4000/10420 anything but one object. */
+    /**
+     * Parses a JSON object, omitting null values. Any input other than exactly one object is rejected with 4000/10420.
+     */
     public static Map<String, Object> parse(byte[] text) {
         try (var json = JSON.createParser(text)) {
             if (json.nextToken() == JsonToken.START_OBJECT) {
@@ -38,7 +40,7 @@ public final class JsonValues {
                 }
             }
         } catch (IOException refusedBelow) {
-            // the parser's words name its own settings
+            // The parser's message is not passed on, because it refers to the parser's own settings.
         }
         throw CmqError.CANNOT_PARSE.because("body", text.length + " bytes", "one JSON object");
     }
@@ -85,8 +87,8 @@ public final class JsonValues {
         }
     }
 
-    /** The objects in the list of this name; none if there is no such list. */
-    @SuppressWarnings("unchecked") // as replies have them
+    /** Returns the objects in the list with the given name, or an empty list if there is no such list. */
+    @SuppressWarnings("unchecked") // Lists in replies always have this type.
     public static List<Map<String, Object>> objects(Map<String, Object> members, String name) {
         return (List<Map<String, Object>>) members.getOrDefault(name, List.of());
     }
@@ -116,7 +118,10 @@ public final class JsonValues {
         }
     }
 
-    /** A JMS text may hold half a surrogate pair, which no UTF-8 can: it is received as U+FFFD rather than never. */
+    /**
+     * Replaces unpaired surrogates with U+FFFD. A JMS text can contain them but UTF-8 cannot encode them, so the
+     * message could otherwise never be received.
+     */
     public static String wellFormed(String text) {
         for (var i = 0; i < text.length(); i++) {
             if (Character.isSurrogate(text.charAt(i))) {

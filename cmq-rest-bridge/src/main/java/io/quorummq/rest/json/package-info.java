@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** JSON, for all protocols that read or write it. */
+/** JSON support shared by all protocols that read or write JSON. */
 @NullMarked
 package io.quorummq.rest.json;
 

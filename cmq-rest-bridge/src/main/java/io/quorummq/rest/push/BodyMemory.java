@@ -5,7 +5,10 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 
-/** Bounds what all bodies take that are on their way: hundreds of endpoints that are slow at once must not fill the heap. */
+/**
+ * Limits the total memory used by the bodies of in-flight push requests, so that hundreds of simultaneously slow
+ * endpoints cannot fill the heap.
+ */
 final class BodyMemory {
     private final long bytesMax;
     private final Deque<Runnable> waiting = new ArrayDeque<>();
@@ -16,9 +19,10 @@ final class BodyMemory {
     }
 
     /**
-     * Makes room for a body. The last one may cross the bound, so that each gets its turn.
+     * Reserves memory for a body and returns whether that succeeded. The last reservation may exceed the limit, so that
+     * a body of any size is eventually sent.
      *
-     * @param again run once there is room, where there is none now
+     * @param again run when memory becomes available, if this reservation fails
      */
     synchronized boolean take(long bytes, Runnable again) {
         if (taken >= bytesMax) {
@@ -33,7 +37,7 @@ final class BodyMemory {
         var next = new ArrayList<Runnable>();
         synchronized (this) {
             taken -= bytes;
-            // nobody else will wake those that are left when nothing is on its way
+            // If nothing is in flight, wake all waiters, because no later release would wake the remaining ones.
             var most = taken <= 0 ? waiting.size() : taken < bytesMax ? 1 : 0;
             while (next.size() < most && !waiting.isEmpty()) {
                 next.add(waiting.remove());

@@ -14,9 +14,9 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * A message as a CloudEvent 1.0, which functions as a service take as their call.
+ * A message in the CloudEvents 1.0 format, which serverless platforms accept as a function invocation.
  *
- * @param attributes the context attributes by their names, without the type of the data
+ * @param attributes the context attributes by name, excluding the data content type
  */
 record CloudEvent(PushMessage.Body body, Map<String, String> attributes, String dataType) {
     static final String MEDIA_TYPE = "application/cloudevents+json; charset=UTF-8";
@@ -39,7 +39,7 @@ record CloudEvent(PushMessage.Body body, Map<String, String> attributes, String 
         return new CloudEvent(body, attributes, dataType(body));
     }
 
-    /** What a function needs to know to be handed an object instead of a text. */
+    /** Returns the data content type, which lets a function receive a parsed object instead of a string. */
     private static String dataType(PushMessage.Body body) {
         if (body.isBase64()) {
             return "application/octet-stream";
@@ -47,7 +47,9 @@ record CloudEvent(PushMessage.Body body, Map<String, String> attributes, String 
         return isJson(body.text()) ? DATA_IS_JSON : "text/plain; charset=UTF-8";
     }
 
-    /** Whether the text is one JSON object or array; a number or a word is taken for text. */
+    /**
+     * Returns whether the text is exactly one JSON object or array. A number or other scalar is treated as plain text.
+     */
     private static boolean isJson(String text) {
         var begin = text.stripLeading();
         if (!begin.startsWith("{") && !begin.startsWith("[")) {
@@ -66,7 +68,7 @@ record CloudEvent(PushMessage.Body body, Map<String, String> attributes, String 
         return PushRequest.bytes(body);
     }
 
-    /** The structured form: all in one JSON object. */
+    /** Returns the event in structured mode, as a single JSON object. */
     byte[] json() {
         var text = CmqEnvelope.wellFormed(body.text());
         try (var bytes = new ByteArrayBuilder(text.length() + 512);
@@ -90,7 +92,10 @@ record CloudEvent(PushMessage.Body body, Map<String, String> attributes, String 
         }
     }
 
-    /** An attribute as the HTTP binding has it in a header: other characters than visible ASCII are percent-encoded UTF-8. */
+    /**
+     * Encodes an attribute as a header value according to the HTTP binding: characters other than visible ASCII are
+     * percent-encoded as UTF-8.
+     */
     static String headerValue(String value) {
         var encoded = new StringBuilder();
         for (var octet : value.getBytes(UTF_8)) {

@@ -10,7 +10,7 @@ import io.quorummq.core.topic.Subscription;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 
-/** CMQ's format JSON: the body, and where it comes from. */
+/** Builds a push request body in CMQ's JSON format, which contains the message body and its origin. */
 final class CmqEnvelope {
     private static final JsonFactory JSON = new JsonFactory();
 
@@ -37,7 +37,7 @@ final class CmqEnvelope {
         }
     }
 
-    /** A JMS text may hold half a surrogate pair, which no JSON can. */
+    /** Replaces unpaired surrogates, which a JMS text can contain but JSON cannot. */
     static String wellFormed(String text) {
         return text.chars().anyMatch(c -> Character.isSurrogate((char) c))
                 ? new String(text.getBytes(UTF_8), UTF_8)

@@ -10,8 +10,9 @@ import org.eclipse.jetty.util.Promise;
 import org.eclipse.jetty.util.SocketAddressResolver;
 
 /**
- * Keeps subscriptions from calling into the operator's own network. The HTTP client connects to the addresses that it gets here and
- * asks nobody else, so that what was checked is what is used.
+ * An address resolver that prevents subscriptions from calling into the operator's own network. The HTTP client
+ * connects only to the IP addresses returned here and does no other lookup, so the addresses that were checked are the
+ * ones used.
  */
 final class EndpointGuard implements SocketAddressResolver {
     private final SocketAddressResolver names;
@@ -19,10 +20,11 @@ final class EndpointGuard implements SocketAddressResolver {
     private final Predicate<InetAddress> own;
 
     /**
-     * Guards what this resolver finds.
+     * Creates a guard that checks the results of the given resolver.
      *
-     * @param allowed may be called although it is not public
-     * @param own is an address of the cluster's nodes, which may not be called although it is public
+     * @param allowed the networks that may be called even though they are not public
+     * @param own tests whether an IP address belongs to a cluster node, which must not be called even if its
+     *     address is public
      */
     EndpointGuard(SocketAddressResolver names, Networks allowed, Predicate<InetAddress> own) {
         this.names = names;
@@ -30,7 +32,10 @@ final class EndpointGuard implements SocketAddressResolver {
         this.own = own;
     }
 
-    /** One forbidden address forbids the whole name: who owns it could mean that one. */
+    /**
+     * Resolves a host name, and rejects it if any of its IP addresses is forbidden, because the owner of the name could
+     * be targeting that address.
+     */
     @Override
     public void resolve(
             String host, int port, Map<String, Object> context, Promise<List<InetSocketAddress>> connection) {
@@ -62,7 +67,7 @@ final class EndpointGuard implements SocketAddressResolver {
         }
     }
 
-    /** The endpoint is where subscriptions may not call. */
+    /** Thrown when an endpoint resolves to an IP address that subscriptions must not call. */
     static final class ForbiddenAddressException extends RuntimeException {
         ForbiddenAddressException(InetAddress address) {
             super(address.getHostAddress()

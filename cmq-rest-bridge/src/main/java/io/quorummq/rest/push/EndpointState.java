@@ -9,37 +9,44 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 
-/** How an endpoint has done lately, which says how many messages it is sent at a time. */
+/** The recent health of a push endpoint, which determines how many messages are sent to it concurrently. */
 sealed interface EndpointState {
-    /** Nothing is known against it. */
+    /** The initial state, with no recorded failures. */
     EndpointState NEW = new Taking(Set.of(), 0);
 
-    /** How many more messages it may be sent now, while it has so many of {@code most}. */
+    /**
+     * Returns how many more messages may be sent now, given the number in flight and the concurrency limit
+     * {@code most}.
+     */
     int room(int posted, int most, Instant now);
 
-    /** What becomes of it when it took a message. */
+    /** Returns the state after the endpoint has accepted a message. */
     EndpointState taken(Instant now);
 
-    /** What becomes of it when it did not take this message. */
+    /** Returns the state after the endpoint has failed to accept the given message. */
     EndpointState refused(MessageId message, Instant now, RetryPolicy policy, RandomGenerator random);
 
-    /** The state after the endpoint has asked for a pause with {@code Retry-After}. */
+    /** Returns the state after the endpoint has requested a pause with {@code Retry-After}. */
     EndpointState throttled(Instant now, Duration pause);
 
-    /** Whether operators are told that the endpoint accepts no messages. */
+    /** Returns whether the endpoint is reported to operators as not accepting messages. */
     boolean isFailing();
 
-    /** The time before which nothing is sent to the endpoint. */
+    /** Returns the earliest time at which a message may be sent to the endpoint. */
     Instant next();
 
     /**
-     * It takes messages, as far as is known: one at first, and with each that it takes one more at a time.
+     * The state of an endpoint that is believed to accept messages. Concurrency starts at one and grows by one with
+     * each accepted message.
      *
-     * @param refused those that it did not take since it took the last one
-     * @param proven how many it has taken
+     * @param refused the messages that have failed since the last accepted message
+     * @param proven the number of messages that the endpoint has accepted
      */
     record Taking(Set<MessageId> refused, int proven) implements EndpointState {
-        /** So that a few messages that it never takes do not stop the others. */
+        /**
+         * The number of distinct messages that must fail before the endpoint counts as failing, so that a few
+         * undeliverable messages do not block the others.
+         */
         private static final int MESSAGES_MAX = 5;
 
         @Override
@@ -76,13 +83,14 @@ sealed interface EndpointState {
     }
 
     /**
-     * It takes nothing. One message at a time finds out whether that is over, and the others wait in their queue.
+     * The state of an endpoint that accepts no messages. One message at a time is sent as a probe, while the others
+     * wait in their queue.
      *
-     * @param tries how often it was tried, the first time included
-     * @param next when it is tried again
+     * @param tries the number of attempts so far, including the first
+     * @param next the time of the next attempt
      */
     record Failing(int tries, Instant next) implements EndpointState {
-        /** An endpoint that works again is found out soon, however long it did not. */
+        /** Caps the backoff, so that a recovery is detected quickly however long the outage has lasted. */
         private static final Duration PAUSE_MAX = Duration.ofMinutes(1);
 
         static Failing after(int tries, Instant now, RetryPolicy policy, RandomGenerator random) {
@@ -112,7 +120,10 @@ sealed interface EndpointState {
             return NEW.taken(now);
         }
 
-        /** Those that were on their way when it failed tell nothing new. */
+        /**
+         * Returns the state after a failure. Failures of requests that were already in flight when the endpoint failed
+         * are ignored.
+         */
         @Override
         public EndpointState refused(MessageId message, Instant now, RetryPolicy policy, RandomGenerator random) {
             return now.isBefore(next) ? this : after(tries + 1, now, policy, random);
@@ -120,9 +131,10 @@ sealed interface EndpointState {
     }
 
     /**
-     * The endpoint has asked for a pause. The outcomes of requests that were already in flight can extend the pause but not shorten it.
+     * The state of an endpoint that has requested a pause. The outcomes of requests that were already in flight can
+     * extend the pause but not shorten it.
      *
-     * @param times how many pauses it has asked for in a row
+     * @param times the number of consecutive pauses that the endpoint has requested
      */
     record Throttled(int times, Instant next) implements EndpointState {
         /** A few short pauses are ordinary rate limiting; this many, or one long pause, are an outage. */

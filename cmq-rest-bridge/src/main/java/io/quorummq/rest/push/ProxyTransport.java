@@ -15,8 +15,8 @@ import org.eclipse.jetty.util.Promise;
 import org.eclipse.jetty.util.SocketAddressResolver;
 
 /**
- * Reaches endpoints through a tunnel to the IP address that {@link EndpointGuard} has checked. Jetty's own proxy support sends the host
- * name instead, which the proxy could resolve to a forbidden address.
+ * Connects to endpoints through a proxy tunnel to the IP address that {@link EndpointGuard} has checked. Jetty's own
+ * proxy support sends the host name instead, which the proxy could resolve to a forbidden address.
  */
 final class ProxyTransport extends Transport.Wrapper {
     private static final String TARGET = ProxyTransport.class.getName() + ".target";
@@ -25,7 +25,11 @@ final class ProxyTransport extends Transport.Wrapper {
     private final SocketAddressResolver names;
     private final Executor executor;
 
-    /** @param names resolves the host of the proxy, which the operator chose and the guard therefore does not check */
+    /**
+     * Creates the transport.
+     *
+     * @param names resolves the proxy's host, which the guard does not check because the operator chose it
+     */
     ProxyTransport(PushProxy proxy, SocketAddressResolver names, Executor executor) {
         super(Transport.TCP_IP);
         this.proxy = proxy;
@@ -37,7 +41,7 @@ final class ProxyTransport extends Transport.Wrapper {
     public void connect(SocketAddress address, Map<String, Object> context) {
         var target = (InetSocketAddress) address;
         if (proxy.bypassed().contain(target.getAddress())) {
-            context.remove(TARGET); // the addresses of one host share a context
+            context.remove(TARGET); // All IP addresses of a host share one context.
             super.connect(target, context);
             return;
         }
@@ -52,7 +56,7 @@ final class ProxyTransport extends Transport.Wrapper {
         if (!(context.get(TARGET) instanceof InetSocketAddress target)) {
             return super.newConnection(endPoint, context);
         }
-        // TLS takes the server name, and the name that the certificate must have, from here.
+        // TLS reads the server name, and the name that the certificate must match, from this entry.
         context.put(ClientConnector.REMOTE_SOCKET_ADDRESS_CONTEXT_KEY, target);
         return new TunnelHandshake(
                 endPoint,

@@ -9,44 +9,50 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 
-/** The addresses that belong to the Internet at large, and to no network of the operator's, by IANA's registries. */
+/**
+ * Determines, based on the IANA registries, whether an IP address is public and therefore outside the operator's own
+ * networks.
+ */
 final class PublicAddresses {
     private static final Networks OTHERS = new Networks(List.of(
-            "0.0.0.0/8", // this network
+            "0.0.0.0/8", // "this network"
             "10.0.0.0/8", // private
-            "100.64.0.0/10", // shared by a provider's customers
-            "127.0.0.0/8", // this host
-            "169.254.0.0/16", // this link
+            "100.64.0.0/10", // carrier-grade NAT
+            "127.0.0.0/8", // loopback
+            "169.254.0.0/16", // link-local
             "172.16.0.0/12", // private
             "192.0.0.0/24", // protocols
             "192.0.2.0/24", // examples
-            "192.88.99.0/24", // relays that are gone
+            "192.88.99.0/24", // deprecated 6to4 relays
             "192.168.0.0/16", // private
             "198.18.0.0/15", // benchmarks
             "198.51.100.0/24", // examples
             "203.0.113.0/24", // examples
             "224.0.0.0/4", // multicast
             "240.0.0.0/4", // reserved
-            "168.63.129.16", // a cloud's own service, which each of its machines sees there
-            "::/3", // this host, mapped and private-use forms
+            "168.63.129.16", // Azure's platform service, reachable from each of its virtual machines
+            "::/3", // loopback, mapped and private-use forms
             "2001::/23", // protocols
             "2001:db8::/32", // examples
             "3fff::/20", // examples
             "4000::/2", // reserved
-            "8000::/1")); // reserved, private, this link, multicast
+            "8000::/1")); // reserved, private, link-local, multicast
 
-    /** Where an IPv4 address stands in an IPv6 one, by how that begins. */
+    /** Maps the hexadecimal prefix of an IPv6 address to the byte offset of the IPv4 address embedded in it. */
     private static final Map<String, Integer> EMBEDDED =
             Map.of("00000000000000000000ffff", 12, "0064ff9b0000000000000000", 12, "2002", 2);
 
     private PublicAddresses() {}
 
-    /** Whether it is one of them; an IPv6 address that stands for an IPv4 one is what that is. */
+    /**
+     * Returns whether the address is public. An IPv6 address that embeds an IPv4 address is classified by the embedded
+     * address.
+     */
     static boolean include(InetAddress address) {
         return !OTHERS.contain(meant(address));
     }
 
-    /** The IPv4 address that this one stands for, or itself. */
+    /** Returns the IPv4 address embedded in the given address, or the address itself if there is none. */
     static InetAddress meant(InetAddress address) {
         if (!(address instanceof Inet6Address)) {
             return address;

@@ -28,9 +28,9 @@ import org.eclipse.jetty.util.URIUtil;
 import org.eclipse.jetty.util.thread.QueuedThreadPool;
 import org.eclipse.jetty.util.thread.ScheduledExecutorScheduler;
 
-/** Posts to endpoints that nobody vouches for. No thread waits for a response. */
+/** A non-blocking HTTP client that posts messages to untrusted endpoints. */
 final class PushClient implements AutoCloseable {
-    /** As CMQ's pushes call themselves. */
+    /** The user agent of CMQ's push requests. */
     private static final String AGENT = "Qcloud Notification Service Agent";
 
     private static final int ANSWER_HEADER_BYTES_MAX = 16 << 10;
@@ -38,7 +38,10 @@ final class PushClient implements AutoCloseable {
     private static final int LOOK_UP_THREADS = 32;
     private static final Duration LOOK_UP = Duration.ofSeconds(5);
     private static final Duration CONNECT = Duration.ofSeconds(5);
-    /** Shorter than servers keep a connection that rests: one that they close takes a request with it. */
+    /**
+     * The idle timeout of a connection. It is shorter than the keep-alive timeout of servers, because a request fails
+     * if the server closes the connection as it is being reused.
+     */
     private static final Duration REST = Duration.ofSeconds(4);
 
     private static final Duration DESTINATION_REST = Duration.ofMinutes(5);
@@ -46,7 +49,7 @@ final class PushClient implements AutoCloseable {
     private final HttpClient http;
     private final Transport transport;
     private final InstantSource clock;
-    /** A name that is not answered for holds its thread, which no other work then waits for. */
+    /** A separate pool for DNS lookups. An unanswered lookup blocks its thread and must not delay other work. */
     private final ThreadPoolExecutor lookUps = new ThreadPoolExecutor(
             LOOK_UP_THREADS,
             LOOK_UP_THREADS,
@@ -58,15 +61,19 @@ final class PushClient implements AutoCloseable {
     /**
      * Starts a client.
      *
-     * @param connections how many one subscription has at most
-     * @param own is an address of the cluster's nodes
+     * @param connections the maximum number of connections per subscription
+     * @param own tests whether an IP address belongs to a cluster node
      * @param clock the wall clock
      */
     PushClient(int connections, PushSettings settings, Predicate<InetAddress> own, InstantSource clock) {
         this(connections, settings, own, clock, UnaryOperator.identity());
     }
 
-    /** @param resolver given the resolver of the system, returns the one to use */
+    /**
+     * Starts a client with a custom name resolver.
+     *
+     * @param resolver takes the system resolver and returns the resolver to use
+     */
     PushClient(
             int connections,
             PushSettings settings,
@@ -110,14 +117,16 @@ final class PushClient implements AutoCloseable {
     }
 
     /**
-     * Posts a message. The stage fails if there is no response within the timeout, which includes name resolution and connecting.
+     * Posts a message. The stage fails if there is no response within the timeout, which includes name resolution and
+     * connecting.
      *
-     * @param line whose requests share connections, and wait for no others
+     * @param line the connection pool key; requests with the same key share connections and never wait for requests
+     *     with another key
      */
     CompletableFuture<PushResponse> post(String line, URI endpoint, PushRequest message, Duration timeout) {
         try {
             var url = PushUrl.of(endpoint);
-            // Jetty takes a host name with an underscore only from the setter.
+            // Jetty accepts a host name with an underscore only through the setter.
             var request = http.POST(url.scheme() + "://host.invalid" + url.pathAndQuery())
                     .host(url.host())
                     .port(url.port() < 0 ? URIUtil.getDefaultPortForScheme(url.scheme()) : url.port())
@@ -132,7 +141,9 @@ final class PushClient implements AutoCloseable {
         }
     }
 
-    /** Jetty writes each character as one byte. */
+    /**
+     * Returns a string with one character per UTF-8 byte of the value, because Jetty writes each character as one byte.
+     */
     private static String octets(String value) {
         return new String(value.getBytes(UTF_8), ISO_8859_1);
     }

@@ -18,7 +18,10 @@ import org.eclipse.jetty.http.HttpStatus;
 import org.eclipse.jetty.util.thread.Scheduler;
 import org.jspecify.annotations.Nullable;
 
-/** One request to an endpoint. It completes by its deadline whatever the endpoint sends, and discards the response body. */
+/**
+ * A single request to a push endpoint. It completes by its deadline regardless of what the endpoint sends, and discards
+ * the response body.
+ */
 final class PushExchange implements Response.Listener {
     private static final int BODY_BYTES_MAX = 64 << 10;
     private static final int INTERIM_RESPONSES_MAX = 100;
@@ -49,7 +52,7 @@ final class PushExchange implements Response.Listener {
     public void onHeaders(Response received) {
         var status = received.getStatus();
         if (HttpStatus.isInterim(status)) {
-            return; // Jetty passes on an interim response that was cut off
+            return; // Jetty reports a truncated interim response to this listener.
         }
         response = PushResponse.of(status, received.getHeaders(), clock.instant());
         if (status == HttpStatus.SWITCHING_PROTOCOLS_101) {
@@ -71,7 +74,10 @@ final class PushExchange implements Response.Listener {
         complete(exchange.getFailure());
     }
 
-    /** Does not rely on Jetty to report the abort: it ignores one that arrives while an interim response is being completed. */
+    /**
+     * Aborts the request and completes the result directly, because Jetty ignores an abort that arrives while an
+     * interim response is being completed.
+     */
     private void abort(Exception reason) {
         Unattended.logFailure(request.abort(reason), "aborting a push request");
         var connection = request.getConnection();

@@ -6,7 +6,7 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Counts what is pushed, and what becomes of it. */
+/** Metrics for push requests and their outcomes. */
 final class PushMeters {
     private final Counter taken;
     private final Counter refused;

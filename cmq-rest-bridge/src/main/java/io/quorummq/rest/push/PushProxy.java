@@ -11,11 +11,11 @@ import java.util.Optional;
 /**
  * The outbound HTTP proxy for push requests.
  *
- * @param authorization the value of the header {@code Proxy-Authorization}
- * @param bypassed the networks that are connected to directly
+ * @param authorization the value of the {@code Proxy-Authorization} header
+ * @param bypassed the networks that are reached directly, without the proxy
  */
 public record PushProxy(String host, int port, Optional<String> authorization, Networks bypassed) {
-    /** Parses {@code http://[user:password@]host:port}; empty for anything else. */
+    /** Parses {@code http://[user:password@]host:port}. Returns an empty result for any other text. */
     public static Optional<PushProxy> parse(String text, Networks bypassed) {
         try {
             var given = new URI(text);
@@ -32,7 +32,7 @@ public record PushProxy(String host, int port, Optional<String> authorization, N
             var authorization = at < 0 ? Optional.<String>empty() : Optional.of(basic(given.getAuthority()));
             return Optional.of(new PushProxy(url.host(), url.port(), authorization, bypassed));
         } catch (URISyntaxException | IllegalArgumentException malformed) {
-            return Optional.empty(); // the exception's message would reveal the password
+            return Optional.empty(); // The exception's message would reveal the password.
         }
     }
 
@@ -41,7 +41,7 @@ public record PushProxy(String host, int port, Optional<String> authorization, N
         return "Basic " + Base64.getEncoder().encodeToString(credentials.getBytes(UTF_8));
     }
 
-    /** Omits the credentials. */
+    /** Returns the host and port, without the credentials. */
     @Override
     public String toString() {
         return host + ":" + port;

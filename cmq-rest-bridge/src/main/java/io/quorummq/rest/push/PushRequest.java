@@ -11,7 +11,7 @@ import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** What an endpoint gets of a message, in the format of its subscription. */
+/** The headers and body that are posted to an endpoint for one message, in the subscription's content format. */
 final class PushRequest {
     private final Map<String, String> headers = new LinkedHashMap<>();
     private final String contentType;
@@ -22,7 +22,11 @@ final class PushRequest {
         this.body = body;
     }
 
-    /** @param topicOwner the id of the credential that made the topic */
+    /**
+     * Builds the request for a message.
+     *
+     * @param topicOwner the ID of the credential that created the topic
+     */
     static PushRequest of(
             PushMessage message, Subscription subscription, Target.OfHttp target, String topicOwner, Instant now) {
         var body = message.body().get();
@@ -55,7 +59,7 @@ final class PushRequest {
         return request;
     }
 
-    /** The body as it was published. */
+    /** Returns the body as it was published. */
     static byte[] bytes(PushMessage.Body body) {
         return body.isBase64()
                 ? Base64.getDecoder().decode(body.text())

@@ -12,18 +12,21 @@ import org.eclipse.jetty.http.HttpStatus;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The final response of an endpoint.
+ * The final response from a push endpoint.
  *
- * @param retryAfter how long the endpoint asks the subscription to pause, within the limits
+ * @param retryAfter the pause that the endpoint requests for the subscription, clamped to the allowed range
  */
 record PushResponse(int status, Optional<Duration> retryAfter) {
-    /** A pause costs no attempt, so without a minimum the same message would be posted in a tight loop. */
+    /**
+     * A pause does not count as a delivery attempt, so without a minimum the same message would be posted in a tight
+     * loop.
+     */
     private static final long PAUSE_SECONDS_MIN = 1;
 
     private static final long PAUSE_SECONDS_MAX = 3600;
     private static final Pattern SECONDS = Pattern.compile("\\d+");
 
-    /** Reads {@code Retry-After} of the statuses 429 and 503, and ignores a malformed one. */
+    /** Creates a response, reading {@code Retry-After} for the statuses 429 and 503. A malformed value is ignored. */
     static PushResponse of(int status, HttpFields headers, Instant now) {
         var retryAfter = headers.get(HttpHeader.RETRY_AFTER);
         if (retryAfter == null

@@ -6,7 +6,7 @@ import io.quorummq.core.PluginProperties;
 import java.util.Optional;
 
 /**
- * How push requests leave a node.
+ * The settings for outbound push requests.
  *
  * @param allowedNetworks the networks that endpoints may be in, in addition to public addresses
  */

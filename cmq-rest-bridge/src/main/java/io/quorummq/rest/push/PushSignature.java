@@ -12,15 +12,15 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Shows the receiver of a pushed message that it comes from this cluster, is whole and is of now: the headers of the specification
- * "Standard Webhooks", for which there are libraries in most languages.
+ * Signs push requests so that the receiver can verify that a message comes from this cluster, is unmodified and is
+ * recent. The headers follow the Standard Webhooks specification, which has libraries in most languages.
  */
 final class PushSignature {
     private static final String ALGORITHM = "HmacSHA256";
 
     private PushSignature() {}
 
-    /** The headers that sign a message of this id and body, which is sent now. */
+    /** Returns the signature headers for a message with the given ID and body that is sent at {@code now}. */
     static Map<String, String> headers(SignatureKey key, String id, Instant now, byte[] body) {
         var seconds = Long.toString(now.getEpochSecond());
         return Map.of(

@@ -22,7 +22,10 @@ public record PushUrl(String scheme, String host, int port, String pathAndQuery)
     /** Sharp s, final sigma and the two joiners: Java implements IDNA 2003, which maps them to a different domain than IDNA 2008. */
     private static final Pattern AMBIGUOUS = Pattern.compile("[\\u00df\\u1e9e\\u03c2\\u200c\\u200d]");
 
-    /** Throws {@link IllegalArgumentException} for a URL that cannot be called; its message says what is allowed. */
+    /**
+     * Converts a URL. Throws {@link IllegalArgumentException} if the URL cannot be called, with a message that
+     * describes what is allowed.
+     */
     public static PushUrl of(URI url) {
         var authority = url.getRawAuthority();
         if (authority == null || url.getRawFragment() != null) {
@@ -49,7 +52,7 @@ public record PushUrl(String scheme, String host, int port, String pathAndQuery)
         }
     }
 
-    /** Also validates the host, in which an underscore counts as a letter. */
+    /** Returns the port. Also validates the host, treating an underscore as a letter. */
     private static int port(String host, String colonAndPort) {
         var strictHost = host.replace('_', 'x');
         URI server;
@@ -73,7 +76,10 @@ public record PushUrl(String scheme, String host, int port, String pathAndQuery)
                 cause);
     }
 
-    /** {@link URI#toASCIIString} would also normalize the text, and so change the resource that it names. */
+    /**
+     * Percent-encodes non-ASCII characters. {@link URI#toASCIIString} would also normalize the text, and so change the
+     * resource that the URL identifies.
+     */
     private static String percentEncoded(String text) {
         var ascii = new StringBuilder();
         for (var octet : text.getBytes(UTF_8)) {

@@ -20,9 +20,12 @@ import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** Posts what waits for the HTTP endpoints of all subscriptions, whose queues this node has while it leads. */
+/**
+ * Delivers pending messages to the HTTP endpoints of all subscriptions. A node has the subscriptions' queues only while
+ * it is the leader.
+ */
 public final class Pusher implements PushListener, AutoCloseable {
-    /** The bodies that are being posted may take one sixteenth of the heap. */
+    /** The bodies of in-flight push requests may take one sixteenth of the heap. */
     private static final int HEAP_DIVISOR = 16;
 
     private final PushSettings settings;
@@ -37,10 +40,10 @@ public final class Pusher implements PushListener, AutoCloseable {
     private boolean closed;
 
     /**
-     * Posts nothing yet.
+     * Creates a pusher, which is idle until a subscription's queue is opened.
      *
-     * @param own is an address of the cluster's nodes
-     * @param registry gets the meters, whose names begin with {@code quorummq.push}
+     * @param own tests whether an IP address belongs to a cluster node
+     * @param registry the registry for the metrics, whose names begin with {@code quorummq.push}
      */
     public Pusher(
             PushSettings settings,
@@ -76,12 +79,15 @@ public final class Pusher implements PushListener, AutoCloseable {
         return client().post(subscription.id(), target.uri(), request, timeout);
     }
 
-    /** Endpoints compare the time of a signature with their own clock, and set the date of {@code Retry-After} by it. */
+    /**
+     * Returns the wall-clock time without the clock's offset. Endpoints compare a signature's timestamp with their own
+     * clock, and use that clock for dates in {@code Retry-After}.
+     */
     private Instant wallTime() {
         return clock.instant().minusMillis(OffsetClock.offsetMillis(clock));
     }
 
-    /** Made when the first message is posted: most nodes never do. */
+    /** Returns the HTTP client, which is created on first use because most nodes never push a message. */
     private synchronized PushClient client() {
         if (closed) {
             throw new IllegalStateException("this node is shutting down");

@@ -18,7 +18,10 @@ import org.eclipse.jetty.util.BufferUtil;
 import org.eclipse.jetty.util.Callback;
 import org.eclipse.jetty.util.HostPort;
 
-/** Sends {@code CONNECT} to a proxy, and hands the socket over to the connection to the endpoint once the proxy has agreed. */
+/**
+ * Sends {@code CONNECT} to a proxy and, once the proxy has accepted, passes the socket to the connection that talks to
+ * the endpoint.
+ */
 final class TunnelHandshake extends AbstractConnection {
     private static final int RESPONSE_BYTES_MAX = 16 << 10;
 
@@ -32,7 +35,11 @@ final class TunnelHandshake extends AbstractConnection {
     private final ByteBuffer response = BufferUtil.allocate(RESPONSE_BYTES_MAX);
     private final AtomicBoolean hasFailed = new AtomicBoolean();
 
-    /** @param next creates the connection that uses the tunnel */
+    /**
+     * Creates the handshake.
+     *
+     * @param next creates the connection that uses the tunnel
+     */
     TunnelHandshake(
             EndPoint endPoint,
             Executor executor,

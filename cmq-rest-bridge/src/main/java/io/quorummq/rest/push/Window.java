@@ -22,23 +22,29 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Posts the messages of one subscription, a few at a time and as fast as its endpoint takes them. What waits for another attempt is
- * back in its queue, and takes no place here.
+ * Pushes the messages of one subscription with limited concurrency, as fast as its endpoint accepts them. A message
+ * that is waiting for a retry is returned to its queue and does not occupy a slot in the window.
  */
 final class Window {
-    /** How many messages are posted at once. */
+    /** The maximum number of concurrent push requests. */
     static final int MESSAGES_MAX = 32;
 
-    /** The same, with those whose outcome is being stored: an endpoint does not wait for that before it gets the next message. */
+    /**
+     * The maximum number of leased messages, including those whose outcome is being stored. The next message is posted
+     * without waiting for that write.
+     */
     private static final int LEASED_MAX = 64;
 
     private static final Logger LOG = LoggerFactory.getLogger(Window.class);
     private static final Duration LEASE = Duration.ofSeconds(20);
     private static final Duration ANSWER = Duration.ofSeconds(15);
-    /** What is left of a lease when the answer is in, so that the outcome is stored before somebody else gets the message. */
+    /**
+     * The part of a lease that is reserved for storing the outcome after the response, so that this completes before
+     * the message can be redelivered.
+     */
     private static final Duration TO_STORE = Duration.ofSeconds(2);
 
-    /** After a failure of this node's own. */
+    /** The retry delay after a local failure, as opposed to a failure of the endpoint. */
     private static final Duration PAUSE = Duration.ofSeconds(1);
 
     private static final Duration PAUSE_CHECK = Duration.ofSeconds(1);
@@ -52,18 +58,18 @@ final class Window {
     private final BodyMemory memory;
     private final Alarm alarm;
     private EndpointState endpoint = EndpointState.NEW;
-    /** The URL of the last request that did not succeed: a pause applies to it only. */
+    /** The URL of the last failed request. A pause applies only to this URL. */
     private String failedUrl = "";
 
     private int posted;
     private int storing;
     private boolean asks;
-    /** There is no room for a body: it asks for no message until there is. */
+    /** Whether the memory limit for bodies has been reached. No messages are requested until memory is available. */
     private boolean isStarved;
 
     private boolean ended;
 
-    /** Posts a message to where this target says; completes with the response. */
+    /** Posts a message to the given target and completes with the response. */
     interface Post {
         CompletableFuture<PushResponse> send(
                 PushQueue queue, Target.OfHttp target, PushMessage message, Duration timeout);
@@ -87,7 +93,7 @@ final class Window {
         this.alarm = new Alarm(timer, clock, this::fill);
     }
 
-    /** Asks for as many messages as may be posted now. */
+    /** Requests as many messages from the queue as may be posted now. */
     void fill() {
         int room;
         synchronized (this) {
@@ -104,7 +110,10 @@ final class Window {
         Unattended.whenDone(queue.take(room, LEASE), this::taken);
     }
 
-    /** No request for messages is pending during a pause, so nothing else would notice that the subscription has changed or ended. */
+    /**
+     * Checks periodically during a pause whether the subscription has changed or ended. No request for messages is
+     * pending then, so nothing else would detect this.
+     */
     private void watchPause(Instant now) {
         if (queue.isClosed()) {
             end();
@@ -263,7 +272,10 @@ final class Window {
         return subscription.topic() + "/" + subscription.name();
     }
 
-    /** The endpoint has dealt with the message; what cannot be stored comes again when its lease ends. */
+    /**
+     * Frees the message's request slot and tracks the storing of its outcome. If the outcome cannot be stored, the
+     * message is redelivered when its lease expires.
+     */
     private void settled(CompletionStage<Void> outcome, PushMessage message) {
         synchronized (this) {
             posted--;

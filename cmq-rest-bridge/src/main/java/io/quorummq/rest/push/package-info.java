@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** Posts the messages of subscriptions to the endpoints that their owners named. */
+/** Pushes the messages of subscriptions to their configured HTTP endpoints. */
 @NullMarked
 package io.quorummq.rest.push;
 

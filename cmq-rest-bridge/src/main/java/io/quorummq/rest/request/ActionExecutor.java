@@ -26,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Performs requests by the broker that is active on this node. What a broker refuses, or has read, while it loses the
- * leadership is not believed: then nothing was done, and the request may be performed elsewhere.
+ * Executes requests on the broker that is active on this node. An error or a read result is not trusted if the node
+ * lost leadership in the meantime. In that case the request had no effect and may be executed on another node.
  */
 final class ActionExecutor {
     private static final Logger LOG = LoggerFactory.getLogger(ActionExecutor.class);
@@ -43,8 +43,9 @@ final class ActionExecutor {
     }
 
     /**
-     * Completes with the reply, refusals included; fails with {@link NotForwardedException} when nothing was done
-     * because no broker is active here (any more), and with {@link CancellationException} when a receive was cancelled.
+     * Executes a request and completes with its reply, which may be an error reply. Fails with
+     * {@link NotForwardedException} if the request had no effect because no broker is active on this node, or is no
+     * longer active, and with {@link CancellationException} if a receive was canceled.
      *
      * @param waits see {@link Caller#waitsFor}
      */
@@ -55,7 +56,7 @@ final class ActionExecutor {
                 : new Execution(request, broker.get(), waits).begin();
     }
 
-    /** For a request that was handed to a broker which has not said what became of it. */
+    /** Returns the error for a request that was submitted to a broker that never reported the outcome. */
     static CmqException unknownOutcome() {
         return CmqError.INTERNAL_ERROR.naming("the leader was lost, it is unknown whether this was done");
     }
@@ -64,7 +65,7 @@ final class ActionExecutor {
         return new NotForwardedException("no broker is active on this node");
     }
 
-    /** The failure under those that futures wrap it into. */
+    /** Returns the cause of a failure, without the wrapper exceptions that futures add. */
     static @Nullable Throwable unwrapped(@Nullable Throwable failure) {
         return failure == null ? null : FutureFailure.cause(failure);
     }
@@ -89,7 +90,8 @@ final class ActionExecutor {
                 var params = new Params(request.parameters());
                 var own = queues.as(account(), params.text("tenant").map(TenantName::new));
                 own.admit(named.traffic());
-                // a stage of the broker completes on a pool thread that may write: one hand-over less
+                // The broker completes its stages on a pool thread that may write the response, which saves a thread
+                // handoff.
                 CompletionStage<Reply> performed =
                         broker.traces().onBehalfOf(account(), () -> named.perform(own, params, this));
                 performed.whenComplete(this::end);

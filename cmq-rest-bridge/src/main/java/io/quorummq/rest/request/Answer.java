@@ -3,12 +3,15 @@ package io.quorummq.rest.request;
 
 import io.quorummq.rest.action.Reply;
 
-/** What a request is answered: a reply that its protocol writes, or what the node that leads has written. */
+/**
+ * The response to a request: either a local reply that the protocol still has to serialize, or a response that the
+ * leader has already serialized.
+ */
 public sealed interface Answer {
-    /** CMQ's code, for the meters. */
+    /** Returns the CMQ result code, for metrics. */
     int code();
 
-    /** The reply of this node. */
+    /** A reply produced by this node. */
     record Own(Reply reply) implements Answer {
         @Override
         public int code() {
@@ -16,7 +19,7 @@ public sealed interface Answer {
         }
     }
 
-    /** The answer of the node that leads, in the form of {@link PeerAnswers}. */
-    @SuppressWarnings("ArrayRecordComponent") // handed on, never compared
+    /** A response from the leader, in the format of {@link PeerAnswers}. */
+    @SuppressWarnings("ArrayRecordComponent") // The array is only passed on, never compared.
     record Forwarded(int code, byte[] written) implements Answer {}
 }

@@ -18,36 +18,42 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * A request whose signature was checked where it came in, with all that its action and its answer need: this is what one
- * node hands to another.
+ * A request whose signature was verified by the node that received it, with everything needed to execute it and
+ * respond. Nodes forward requests to each other in this form.
  *
- * @param parameters those that prove who sent it included
- * @param host where the caller reaches us, as it says itself
- * @param waited how long it has waited for somebody to lead
+ * @param parameters all parameters, including those used for authentication
+ * @param host the host that the caller connected to, as stated by the caller
+ * @param waited how long the request has waited for a leader
  */
 public record CheckedRequest(
         long id, long clientRequestId, String action, Map<String, String> parameters, String host, Duration waited) {
     private static final byte VERSION = 1;
 
-    /** The same bytes, which an older leader refuses: it would pass over {@code tenant} and {@code transaction}, and do harm. */
+    /**
+     * A version with the same encoding, used to make an older leader reject the request. Such a leader would otherwise
+     * ignore {@code tenant} and {@code transaction}, with harmful results.
+     */
     private static final byte STRICT_VERSION = 2;
 
     private static final Set<String> NO_TRANSACTION = Set.of("", "0", "false");
 
-    /** What proved who sent the request; no other node has a use for it. */
+    /** The authentication parameters, which are not forwarded because other nodes do not need them. */
     private static final Set<String> PROOF = Set.of("Signature", "SignatureMethod", "Timestamp", "Nonce");
 
-    /** A request that has just come in. */
+    /** Creates a request that has just been received and has not waited yet. */
     public CheckedRequest(long id, long clientRequestId, String action, Map<String, String> parameters, String host) {
         this(id, clientRequestId, action, parameters, host, Duration.ZERO);
     }
 
-    /** The id of the credential that it came with. */
+    /** Returns the ID of the credential that authenticated the request. */
     String account() {
         return parameters.getOrDefault("SecretId", "");
     }
 
-    /** The action's own parameters, which alone begin in lower case; names first, since a log cuts long lines. */
+    /**
+     * Formats the action's own parameters, which are the only ones that begin with a lowercase letter, for the audit
+     * log. Resource names come first because the log truncates long lines.
+     */
     String words() {
         return parameters.entrySet().stream()
                 .filter(parameter -> !parameter.getKey().isEmpty()
@@ -63,7 +69,10 @@ public record CheckedRequest(
         return new CheckedRequest(id, clientRequestId, action, parameters, host, time);
     }
 
-    /** The version, the numbers, then texts: each its length in bytes and its UTF-8; names and values come in turn. */
+    /**
+     * Encodes the request as the version, the numeric fields and then the strings. Each string is its length in bytes
+     * followed by its UTF-8 encoding. Parameter names and values alternate.
+     */
     public byte[] encode() {
         var bytes = new ByteArrayOutputStream(256);
         try (var out = new DataOutputStream(bytes)) {
@@ -98,7 +107,10 @@ public record CheckedRequest(
         out.write(bytes);
     }
 
-    /** Throws {@link IllegalArgumentException} for what another version of this program has written, or nobody. */
+    /**
+     * Decodes a request. Throws {@link IllegalArgumentException} if the data is malformed or has an unsupported
+     * version.
+     */
     public static CheckedRequest decode(byte[] bytes) {
         var in = ByteBuffer.wrap(bytes);
         try {

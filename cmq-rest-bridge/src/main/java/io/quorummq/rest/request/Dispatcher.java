@@ -19,15 +19,15 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings a checked request to the broker: to the one that is active here, else to the node that leads; while nobody
- * leads, the request waits. It is brought again only where it is certain that nothing was done of it.
+ * Routes an authenticated request to the broker: the local one if it is active, or otherwise the one on the leader.
+ * While there is no leader, the request waits. A request is retried only if it is certain to have had no effect.
  */
 final class Dispatcher {
     private static final Duration FIRST_PAUSE = Duration.ofMillis(50);
     private static final int PAUSE_DOUBLINGS_MAX = 4;
     private static final Duration FORWARDED_MAX = Duration.ofSeconds(30);
 
-    /** How much longer than its polling time a forwarded receive may take. */
+    /** The time that a forwarded receive may take in addition to its polling time. */
     private static final Duration FORWARDED_MARGIN = Duration.ofSeconds(5);
 
     private final Leader leader;
@@ -58,7 +58,10 @@ final class Dispatcher {
         this.leaderWait = leaderWait;
     }
 
-    /** Completes with the answer; fails with {@link CancellationException} when a receive's caller has gone. */
+    /**
+     * Dispatches a request and completes with its response. Fails with {@link CancellationException} if the client of a
+     * receive has disconnected.
+     */
     CompletableFuture<Answer> dispatch(Action action, CheckedRequest request, ClientConnection connection) {
         var pending = new PendingRequest(action, request, connection);
         pending.attempt();
@@ -154,7 +157,10 @@ final class Dispatcher {
             }
         }
 
-        /** Whoever is said to lead did not take it: looks again soon, or at once when that changes. */
+        /**
+         * Backs off after the presumed leader did not accept the request. Retries after a short delay, or immediately
+         * when the leader changes.
+         */
         private void pause() {
             var pause = FIRST_PAUSE.multipliedBy(1L << Math.min(timesNotTaken++, PAUSE_DOUBLINGS_MAX));
             try {

@@ -9,7 +9,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Performs what other nodes forward to this one because it leads; never forwards anything itself. */
+/**
+ * Executes the requests that other nodes forward to this node because it is the leader. A forwarded request is never
+ * forwarded again.
+ */
 final class ForwardedRequests {
     private static final Logger LOG = LoggerFactory.getLogger(ForwardedRequests.class);
 
@@ -25,7 +28,7 @@ final class ForwardedRequests {
         this.answers = answers;
     }
 
-    /** See {@link Requests#forwarded}. */
+    /** Executes a forwarded request; see {@link Requests#forwarded}. */
     CompletableFuture<byte[]> perform(byte[] encoded) {
         CheckedRequest request;
         try {
@@ -56,7 +59,10 @@ final class ForwardedRequests {
         return new NotForwardedException("this node is stopping");
     }
 
-    /** The caller behind another node: gone when that node cancels the answer. */
+    /**
+     * Represents a client that is connected to another node. The client counts as disconnected when that node cancels
+     * the response.
+     */
     private static final class RemoteCaller implements ClientConnection {
         private final CompletableFuture<byte[]> answer = new CompletableFuture<>();
         private @Nullable Runnable whenClosed;
@@ -65,7 +71,8 @@ final class ForwardedRequests {
             if (performed != null) {
                 answer.complete(performed);
             } else if (failure instanceof CancellationException) {
-                // Unless the caller has gone, and this answer is not heard: the next leader has the message for it.
+                // Either the client has disconnected and never sees this response, or this node is stopping and the
+                // next leader will serve the receive.
                 answer.completeExceptionally(stopping());
             } else if (failure != null) {
                 answer.completeExceptionally(failure);

@@ -4,25 +4,25 @@ package io.quorummq.rest.request;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** The requests that are being worked on, counted so that a node can stop when there are none. */
+/** Counts the requests in progress, so that a stopping node can wait until there are none. */
 public final class InFlight {
     private final AtomicInteger requests = new AtomicInteger();
     private final CompletableFuture<Void> drained = new CompletableFuture<>();
     private volatile boolean draining;
 
-    /** A request has begun to come in. */
+    /** Records that a request has started to arrive. */
     public void began() {
         requests.incrementAndGet();
     }
 
-    /** Its answer has gone out, or nobody waits for it any more. */
+    /** Records that the response to a request has been sent, or that the client no longer waits for it. */
     public void ended() {
         if (requests.decrementAndGet() == 0 && draining) {
             drained.complete(null);
         }
     }
 
-    /** Whether the node stops: connections are to close with their answers. */
+    /** Returns whether the node is stopping, in which case each connection should be closed after its response. */
     public boolean isDraining() {
         return draining;
     }

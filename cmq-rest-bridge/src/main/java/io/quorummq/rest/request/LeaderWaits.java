@@ -11,8 +11,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The requests that wait for somebody to lead: without a thread, bounded in number, woken all at once when that changes,
- * ended when their caller goes away or the node stops.
+ * Holds the requests that wait for a leader to be elected, without blocking a thread. Their number is limited, and all
+ * of them are woken when the leader changes. A wait is canceled when its client disconnects or the node stops.
  */
 final class LeaderWaits {
     private final Leader leader;
@@ -31,10 +31,14 @@ final class LeaderWaits {
         return bounded.waiting();
     }
 
-    /** Completes at the next change of leader. To be called before looking who leads, so that no change is missed. */
+    /**
+     * Returns a future that completes at the next leader change. Call this before checking which node is the leader, so
+     * that no change is missed.
+     */
     synchronized CompletableFuture<Void> change() {
         if (change.isDone()) {
-            // one for all who wait: each would leave its traces in a future that may stay for long
+            // All waiting requests share one callback. A callback per request would accumulate in a future that may
+            // stay incomplete for a long time.
             change = leader.change();
             CompletionStage<Void> changed = change;
             changed.whenComplete((done, failure) -> alarms.forEach(Runnable::run));
@@ -43,8 +47,9 @@ final class LeaderWaits {
     }
 
     /**
-     * Completes, on one of the threads, when the change that was seen coming has come, or after this time; is
-     * cancelled when nobody waits for the answer any more. Refuses with 4480/10460 when too many wait.
+     * Returns a stage that completes on an executor thread when the given leader change has happened or the timeout has
+     * expired. The stage is canceled when the client no longer waits for the response. Throws error 4480/10460 if too
+     * many requests are waiting.
      */
     CompletionStage<Void> sleep(CompletableFuture<Void> seen, Duration atMost, ClientConnection connection) {
         var sleeper = new CompletableFuture<Void>();
@@ -62,7 +67,7 @@ final class LeaderWaits {
         return over;
     }
 
-    /** Cancels all that wait, and from now on each that begins to. */
+    /** Cancels all current waits, and every wait that starts later. */
     void end() {
         bounded.end();
     }

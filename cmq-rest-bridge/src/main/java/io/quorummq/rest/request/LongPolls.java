@@ -8,7 +8,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** What waits for long on behalf of a caller: bounded in number, ended when the caller goes away or the node stops. */
+/**
+ * Tracks long-running waits on behalf of clients, such as long-polling receives. Their number is limited, and a wait is
+ * canceled when its client disconnects or the node stops.
+ */
 final class LongPolls {
     private final Set<Poll> waiting = ConcurrentHashMap.newKeySet();
     private final AtomicInteger count = new AtomicInteger();
@@ -16,7 +19,11 @@ final class LongPolls {
     private final String what;
     private volatile boolean ended;
 
-    /** @param what the plural of what waits, for the refusal of one too many */
+    /**
+     * Creates a tracker with the given limit.
+     *
+     * @param what the plural noun for the waiting operations, used in the error when the limit is exceeded
+     */
     LongPolls(int most, String what) {
         this.most = most;
         this.what = what;
@@ -27,8 +34,8 @@ final class LongPolls {
     }
 
     /**
-     * Keeps the work until it is done; refuses with 4480/10460, and cancels it, when there are too many. Returns the work
-     * as it ends, completed when it is counted no more.
+     * Tracks the operation until it completes. If the limit is exceeded, cancels the operation and throws error
+     * 4480/10460. The returned stage has the operation's result and completes once the operation is no longer counted.
      */
     <T> CompletionStage<T> add(CompletableFuture<T> work, ClientConnection connection) {
         if (count.incrementAndGet() > most) {
@@ -50,7 +57,7 @@ final class LongPolls {
         return counted;
     }
 
-    /** Ends all that wait, and from now on each that begins to. */
+    /** Cancels all current waits, and every wait that starts later. */
     void end() {
         ended = true;
         waiting.forEach(Poll::run);
@@ -62,7 +69,7 @@ final class LongPolls {
         count.decrementAndGet();
     }
 
-    /** One receive that waits; running it ends it. */
+    /** A waiting receive. Running this task cancels the receive. */
     private static final class Poll implements Runnable {
         private final CompletableFuture<?> work;
         private final ClientConnection connection;

@@ -3,14 +3,17 @@ package io.quorummq.rest.request;
 
 import io.quorummq.rest.action.Reply;
 
-/** The form in which the node that leads answers requests that others forward: the same in every release. */
+/**
+ * Encodes and decodes the leader's responses to requests that other nodes forward. The format is the same in every
+ * release.
+ */
 public interface PeerAnswers {
-    /** The whole answer. */
+    /** Encodes a complete response. */
     byte[] write(Reply reply, long requestId, long clientRequestId);
 
-    /** The code in an answer. */
+    /** Returns the result code of an encoded response. */
     int code(byte[] written);
 
-    /** The reply that was written, for a protocol that has a form of its own. */
+    /** Decodes a response, for protocols that have their own response format. */
     Reply read(byte[] written);
 }

@@ -13,8 +13,8 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Counts requests by action and code, and times them by action, the wait of long polls included. Names that are no
- * action of ours are counted together as {@code none}: callers must not be able to make up meters.
+ * Counts requests by action and result code, and times them by action, including the wait time of long polls. Unknown
+ * actions are counted together as {@code none}, so that clients cannot create arbitrary meters.
  */
 final class RequestMeters {
     static final String REQUESTS = "quorummq.cmq.requests";
@@ -45,7 +45,8 @@ final class RequestMeters {
                 .register(registry);
         for (var outcome : Outcome.values()) {
             forwarded.computeIfAbsent(
-                    outcome, this::forwardedCounter); // so that each is there, with zero, from the start
+                    // Register every counter up front, so that it reports zero from the start.
+                    outcome, this::forwardedCounter);
         }
     }
 
@@ -56,7 +57,7 @@ final class RequestMeters {
                 .register(registry);
     }
 
-    /** The time to hand to {@link #count} later. */
+    /** Returns the start time to pass to {@link #count} later. */
     long now() {
         return registry.config().clock().monotonicTime();
     }
@@ -71,14 +72,17 @@ final class RequestMeters {
         forwarded.computeIfAbsent(outcome, this::forwardedCounter).increment();
     }
 
-    /** What became of a request that was forwarded to the node that leads. */
+    /** The outcome of a request that was forwarded to the leader. */
     enum Outcome {
         ANSWERED("answered"),
-        /** Nothing was done of it there; it waits for somebody to lead and is forwarded again. */
+        /**
+         * The other node did not execute any part of the request. The request waits for a leader and is forwarded
+         * again.
+         */
         NOT_TAKEN("not-taken"),
-        /** It may have been done; never forwarded again. */
+        /** The request may have been executed, so it is never forwarded again. */
         UNKNOWN("unknown"),
-        /** Its caller has gone, or this server stops. */
+        /** The client has disconnected, or this server is stopping. */
         CANCELLED("cancelled");
 
         private final String tag;

@@ -5,16 +5,17 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * What holds for requests of every protocol.
+ * Settings that apply to the requests of all CMQ protocols.
  *
- * @param advertisedAddresses what QueryQueueRoute answers, host:port each; empty: the Host of each request
- * @param maxLongPolls more waiting receives than this are refused
- * @param maxWaitingRequests more requests than this that wait for somebody to lead are refused
- * @param leaderWait how long a request waits for somebody to lead; a receive waits for its polling time
+ * @param advertisedAddresses the endpoints that QueryQueueRoute returns, each as host:port; if empty, the Host
+ *     header of each request is used
+ * @param maxLongPolls the maximum number of waiting receives; further ones are rejected
+ * @param maxWaitingRequests the maximum number of requests that wait for a leader; further ones are rejected
+ * @param leaderWait how long a request waits for a leader; a receive waits for its polling time instead
  */
 public record RequestSettings(
         List<String> advertisedAddresses, int maxLongPolls, int maxWaitingRequests, Duration leaderWait) {
-    /** Copies the list. */
+    /** Makes a defensive copy of the list. */
     public RequestSettings {
         advertisedAddresses = List.copyOf(advertisedAddresses);
     }

@@ -25,7 +25,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Has requests of every protocol answered, wherever the broker is that leads. No thread waits for an answer. */
+/**
+ * Routes requests from all CMQ protocols to the leader, whether that is this node or another one. No thread blocks
+ * while waiting for a response.
+ */
 public final class Requests implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Requests.class);
     private static final long DRAIN_SECONDS_MAX = 10;
@@ -44,11 +47,13 @@ public final class Requests implements AutoCloseable {
     private final ForwardedRequests forwarded;
 
     /**
-     * @param queues on the broker that is active on this node by the word of the same leader
-     * @param leader who performs the requests
-     * @param peerAnswers how nodes answer each other
-     * @param random where the request ids begin
-     * @param registry gets the meters, whose names begin with {@code quorummq.cmq}
+     * Creates a router.
+     *
+     * @param queues the queues of the broker that is active on this node, according to the same {@code leader}
+     * @param leader determines which node executes the requests
+     * @param peerAnswers the format of responses between nodes
+     * @param random chooses the first request id
+     * @param registry receives the meters, whose names begin with {@code quorummq.cmq}
      */
     public Requests(
             RequestSettings settings,
@@ -71,20 +76,24 @@ public final class Requests implements AutoCloseable {
         this.forwarded = new ForwardedRequests(executor, longPolls, inFlight, peerAnswers);
     }
 
-    /** A number that no other request of this node has; random where it begins. */
+    /** Returns a request id that is unique on this node. The sequence starts at a random value. */
     public long nextId() {
         return lastId.incrementAndGet();
     }
 
-    /** What protocols are working on, each from a request's first byte to the last of its answer. */
+    /**
+     * Returns the counter of requests in progress. The protocols count a request from its first byte to the last byte
+     * of its response.
+     */
     public InFlight inFlight() {
         return inFlight;
     }
 
     /**
-     * Completes with the answer, refusals included; never fails.
+     * Handles a request. The future completes with the response, which may be an error response, and never completes
+     * exceptionally.
      *
-     * @param check reads the request and checks who sent it; refuses by throwing {@link CmqException}
+     * @param check parses and authenticates the request; rejects it by throwing {@link CmqException}
      */
     public CompletableFuture<Answer> answer(long id, ClientConnection connection, Supplier<CheckedRequest> check) {
         var begun = meters.now();
@@ -106,7 +115,7 @@ public final class Requests implements AutoCloseable {
         }
     }
 
-    /** The same as data, whichever node has answered. */
+    /** Handles a request and returns the response in decoded form, regardless of which node produced it. */
     public CompletableFuture<Reply> reply(long id, ClientConnection connection, Supplier<CheckedRequest> check) {
         return answer(id, connection, check)
                 .thenApply(answer -> answer instanceof Answer.Own own
@@ -114,7 +123,7 @@ public final class Requests implements AutoCloseable {
                         : peerAnswers.read(((Answer.Forwarded) answer).written()));
     }
 
-    /** Runs a short task after a pause, unless this is closed before. */
+    /** Runs a short task after a delay, unless this router is closed first. */
     public void later(Duration pause, Runnable task) {
         Unattended.after(threads, pause, task);
     }
@@ -137,7 +146,7 @@ public final class Requests implements AutoCloseable {
             return new Answer.Own(Reply.refusal(refusal));
         }
         if (cause instanceof CancellationException) {
-            // The caller has gone, or this node stops.
+            // The client has disconnected, or this node is stopping.
             return new Answer.Own(Reply.refusal(CmqError.NO_MESSAGE.exception()));
         }
         LOG.error("Request {} failed", id, cause);
@@ -145,16 +154,17 @@ public final class Requests implements AutoCloseable {
     }
 
     /**
-     * Performs a request that another node has checked and handed to this one because it leads; completes with the
-     * answer in the form of {@link PeerAnswers}. Fails with {@link io.quorummq.core.queue.NotForwardedException} when
-     * nothing was done of it here, as when this node does not lead: it never forwards the request. Cancelling the future
-     * says that the caller has gone, which ends a receive that waits.
+     * Executes a request that another node has validated and forwarded to this node as the leader. The future completes
+     * with the response in the format of {@link PeerAnswers}. It fails with
+     * {@link io.quorummq.core.queue.NotForwardedException} if no part of the request was executed here, for example
+     * because this node is not the leader; the request is never forwarded again. Canceling the future signals that the
+     * client has disconnected, which ends a waiting receive.
      */
     public CompletableFuture<byte[]> forwarded(byte[] request) {
         return forwarded.perform(request);
     }
 
-    /** Answers waiting receives "no message", and lets other requests finish for up to ten seconds. */
+    /** Responds to waiting receives with "no message", and waits up to ten seconds for other requests to finish. */
     @Override
     public void close() {
         var drained = inFlight.drain();

@@ -7,14 +7,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 
 /**
- * When callers hear that a rate has refused them. One that asks again at once would take as much of the processors by being refused as
- * by being served; so the refusals of one credential leave one after the other, however many callers use it.
+ * Computes how long a rate-limit error is delayed before it is sent. A client that retries immediately would use as
+ * much CPU by being rejected as by being served. The errors for one credential are therefore spaced out, no matter how
+ * many clients use that credential.
  */
 final class ThrottledPauses {
     private static final long PAUSE_NANOS_MIN = Duration.ofMillis(100).toNanos();
     private static final long APART_NANOS = Duration.ofMillis(10).toNanos();
 
-    /** The TCP SDK repeats what has no answer after three seconds. */
+    /** Stays below the three seconds after which the TCP SDK resends a request that has no response. */
     private static final long PAUSE_NANOS_MAX = Duration.ofSeconds(2).toNanos();
 
     private final LongSupplier nanoTime;
@@ -24,7 +25,7 @@ final class ThrottledPauses {
         this.nanoTime = nanoTime;
     }
 
-    /** How long the next refusal of this credential waits. */
+    /** Returns the delay for this credential's next rate-limit error. */
     Duration next(String account) {
         var now = nanoTime.getAsLong();
         var at = lastAnswers.merge(account, now + PAUSE_NANOS_MIN, (last, soonest) -> {
@@ -34,7 +35,7 @@ final class ThrottledPauses {
         return Duration.ofNanos(at - now);
     }
 
-    /** After each pause: a credential for which none waits is forgotten. */
+    /** Removes the entry of a credential that has no delayed errors left. Called after each delay. */
     void ended(String account) {
         lastAnswers.computeIfPresent(account, (same, last) -> last - nanoTime.getAsLong() <= 0 ? null : last);
     }

@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** Requests of every protocol on their way to the broker that leads, and their answers, both as data. */
+/**
+ * Routes requests from all CMQ protocols to the leader. Requests and responses are represented as protocol-independent
+ * data.
+ */
 @NullMarked
 package io.quorummq.rest.request;
 

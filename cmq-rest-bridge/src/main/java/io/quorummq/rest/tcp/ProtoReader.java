@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** A protobuf message by the numbers of its fields; those that are missing are 0 or empty. Refuses with 4000/10420 what is none. */
+/**
+ * Parses a protobuf message and gives access to its fields by number. Missing fields read as 0 or empty. Malformed
+ * input is rejected with error 4000/10420.
+ */
 final class ProtoReader {
     private static final int FIELDS_MAX = 1000;
 

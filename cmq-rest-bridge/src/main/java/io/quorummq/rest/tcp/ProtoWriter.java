@@ -16,7 +16,7 @@ final class ProtoWriter {
         return this;
     }
 
-    /** A member of a reply, where ids are texts. */
+    /** Writes a member of a reply as a numeric field. Replies hold ids as strings. */
     ProtoWriter number(int field, Map<String, Object> members, String name) {
         return number(field, Long.parseUnsignedLong(String.valueOf(members.get(name))));
     }

@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** The commands that are an action each: their numbers, the field that holds their request, and how that becomes parameters. */
+/**
+ * The TCP commands that each map to one API action. A command defines its number, the frame field that holds its
+ * request, and how that request is converted to action parameters.
+ */
 enum TcpCommand {
     SEND(1021, 200, "SendMessage"),
     BATCH_SEND(1022, 201, "BatchSendMessage"),
@@ -75,7 +78,10 @@ enum TcpCommand {
         return parameters;
     }
 
-    /** The SDK's default is 5000, and its samples write 5 for the same. */
+    /**
+     * Converts an interval to seconds. Values of 1000 or more are taken as milliseconds, because the SDK's default is
+     * 5000 while its samples use 5 for the same interval.
+     */
     private static String seconds(long interval) {
         return interval <= 0
                 ? ""
@@ -88,7 +94,7 @@ enum TcpCommand {
         }
     }
 
-    /** Adds what the action has answered beside its outcome. */
+    /** Writes the action's results, other than its result code and message, to the frame. */
     void write(Map<String, Object> members, ProtoWriter frame) {
         if (members.isEmpty()) {
             return;
@@ -115,7 +121,10 @@ enum TcpCommand {
                 .text(3, String.valueOf(error.get("message")));
     }
 
-    /** Bytes that are no text stay Base64, as over HTTP: the SDK makes a text of every body. */
+    /**
+     * Encodes a received message. A binary body stays Base64-encoded, as over HTTP, because the SDK converts every body
+     * to a string.
+     */
     private static ProtoWriter message(Map<String, Object> members) {
         return new ProtoWriter()
                 .number(1, members, "msgId")

@@ -12,18 +12,27 @@ import java.security.MessageDigest;
 import java.time.InstantSource;
 import java.util.Base64;
 
-/** Checks the first request of a connection: a signature over the client's id and the secretId. */
+/**
+ * Authenticates the first request of a TCP connection, which carries a signature over the client id and the secretId.
+ */
 public final class TcpLogins {
     private final Credentials credentials;
     private final Refusals refusals;
 
-    /** @param clock limits the log lines about what is refused */
+    /**
+     * Creates an authenticator.
+     *
+     * @param clock used to rate-limit the log lines about rejected logins
+     */
     public TcpLogins(Credentials credentials, InstantSource clock) {
         this.credentials = credentials;
         this.refusals = new Refusals("TCP login", clock);
     }
 
-    /** The id with the key that has signed; refuses with 4100. */
+    /**
+     * Verifies the login and returns the secretId together with the key that signed it. Throws error 4100 if
+     * authentication fails.
+     */
     Credential check(ProtoReader auth, String from) {
         var id = auth.text(1);
         var credential = credentials.find(id).filter(Credential::canSign).orElseThrow(() -> {
@@ -32,7 +41,8 @@ public final class TcpLogins {
         });
         for (var key : credential.clearKeys()) {
             var signature = SignatureMethod.named(auth.text(4)).mac(key.getBytes(UTF_8), auth.text(3) + id);
-            // else it could be taken from an HTTP request whose last parameter ends with the id
+            // Reject a client id that contains '?'. Otherwise a signature could be replayed from an HTTP request whose
+            // last parameter ends with the secretId.
             if (auth.text(3).indexOf('?') < 0
                     && MessageDigest.isEqual(
                             Base64.getEncoder().encode(signature), auth.text(2).getBytes(UTF_8))) {
@@ -43,7 +53,7 @@ public final class TcpLogins {
         throw CmqError.AUTHENTICATION_FAILED.exception();
     }
 
-    /** Whether the key of a login is still valid. */
+    /** Returns whether the key that was used to log in is still valid. */
     boolean holds(Credential login) {
         return credentials
                 .find(login.secretId())

@@ -22,7 +22,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** What one client of the TCP protocol says and hears, whatever carries its frames. Requests are answered in any order. */
+/**
+ * Handles the requests and responses of one client of the TCP protocol, independently of the transport that carries the
+ * frames. Responses may be sent in any order.
+ */
 public final class TcpSession implements ClientConnection {
     private static final int AUTH = 1020;
     private static final int HEARTBEAT = 1040;
@@ -38,13 +41,17 @@ public final class TcpSession implements ClientConnection {
     private final Consumer<byte[]> unasked;
     private final Set<Runnable> watches = ConcurrentHashMap.newKeySet();
 
-    /** Where it has sent or confirmed half messages, in lower case. */
+    /** The lower-case names of the queues on which this client has sent or confirmed half messages. */
     private final Set<String> transactional = ConcurrentHashMap.newKeySet();
 
     private volatile @Nullable Credential login;
     private volatile boolean isClosed;
 
-    /** @param unasked sends a frame that answers nothing */
+    /**
+     * Creates a session.
+     *
+     * @param unasked sends a server-initiated frame, which is not a response to any request
+     */
     public TcpSession(Requests requests, TcpLogins logins, String from, Consumer<byte[]> unasked) {
         this.requests = requests;
         this.logins = logins;
@@ -52,12 +59,18 @@ public final class TcpSession implements ClientConnection {
         this.unasked = unasked;
     }
 
-    /** If not, after a frame, the connection ends with its answer. */
+    /**
+     * Returns whether the client is authenticated. If it is not after a frame has been handled, the connection is
+     * closed after the response.
+     */
     public boolean isLoggedIn() {
         return login != null;
     }
 
-    /** Completes with the answer, refusals included; throws {@link CmqException} for what is no frame. */
+    /**
+     * Handles a frame. The future completes with the response, which may be an error response. Throws
+     * {@link CmqException} if the frame is malformed.
+     */
     public CompletableFuture<byte[]> answer(ByteBuffer bytes) {
         var frame = new ProtoReader(bytes);
         var id = requests.nextId();
@@ -92,7 +105,8 @@ public final class TcpSession implements ClientConnection {
             var request = frame.message(221);
             var queue = request.text(1);
             return confirm(caller, request).thenApply(reply -> {
-                // after a node's end this may be all that a producer says on its new connection
+                // After a node failure, a confirmation may be the only request that a producer sends on its new
+                // connection.
                 beAsked(caller, queue);
                 return withOutcome(answer, reply);
             });
@@ -108,7 +122,10 @@ public final class TcpSession implements ClientConnection {
         });
     }
 
-    /** Completes with the first refusal, if there is one. A state that is neither of the two leaves the message undecided. */
+    /**
+     * Commits or rolls back half messages. The future completes with the first error, if there is one. A state other
+     * than commit or rollback leaves the message undecided.
+     */
     private CompletableFuture<Reply> confirm(Credential caller, ProtoReader request) {
         var all = CompletableFuture.completedFuture(Reply.done());
         for (var item : request.messages(2)) {
@@ -131,7 +148,7 @@ public final class TcpSession implements ClientConnection {
         }
     }
 
-    /** Fetches the client's questions for it, from whoever leads, for as long as it is connected. */
+    /** Polls the leader for transaction status queries and relays them to the client for as long as it is connected. */
     private void relayQueries(Credential caller, String queue) {
         if (isClosed || !logins.holds(caller) || requests.inFlight().isDraining()) {
             return;
@@ -177,7 +194,7 @@ public final class TcpSession implements ClientConnection {
         return answer.number(3, reply.outcome().moduleCode()).text(4, reply.message());
     }
 
-    /** Here there are many at a time. */
+    /** Registers a callback for when the connection closes. A TCP session can have many such callbacks at a time. */
     @Override
     public void watch(Runnable whenClosed) {
         watches.add(whenClosed);
@@ -191,7 +208,7 @@ public final class TcpSession implements ClientConnection {
         watches.remove(whenClosed);
     }
 
-    /** The client has gone: its receives end. */
+    /** Cancels the client's waiting receives after it has disconnected. */
     public void closed() {
         isClosed = true;
         for (var watch : List.copyOf(watches)) {

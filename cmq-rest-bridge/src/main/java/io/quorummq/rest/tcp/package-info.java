@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** CMQ's TCP protocol: frames of protobuf that stand for the actions of the HTTP API. */
+/** Implements CMQ's TCP protocol, whose protobuf frames map to the actions of the HTTP API. */
 @NullMarked
 package io.quorummq.rest.tcp;
 

@@ -25,7 +25,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Signs requests and sends them over real HTTP; reads JSON into maps, lists, strings, longs and booleans. */
+/**
+ * A test client that signs CMQ requests and sends them over real HTTP. It parses JSON responses into maps, lists,
+ * strings, longs and booleans.
+ */
 final class CmqCaller {
     static final HttpClient HTTP = HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
@@ -40,12 +43,12 @@ final class CmqCaller {
         this.clock = clock;
     }
 
-    /** Names and values in turn, signed and sent as POST. */
+    /** Sends a signed POST request with the given alternating parameter names and values. */
     Map<String, Object> call(String action, String... namesAndValues) {
         return post(signed("POST", "/v2/index.php", action, namesAndValues));
     }
 
-    /** The answer as it came. */
+    /** Sends a signed POST request and returns the raw response body. */
     String callForBytes(String action, String... namesAndValues) {
         return send(request("/v2/index.php", encode(signed("POST", "/v2/index.php", action, namesAndValues))))
                 .body();

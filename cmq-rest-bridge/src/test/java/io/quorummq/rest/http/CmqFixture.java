@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 
-/** A real server on a free port over a broker in memory, both by a clock that the test moves. */
+/** A real CMQ server on a free port, backed by an in-memory broker. Both use a clock that the test advances. */
 final class CmqFixture implements AutoCloseable {
     static final Instant NOON = Instant.parse("2026-11-24T12:00:00Z");
     static final Credential CREDENTIAL = new Credential("AKIDtest0123456789", "secretKeyForTests");

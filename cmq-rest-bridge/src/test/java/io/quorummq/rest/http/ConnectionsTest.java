@@ -22,7 +22,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What connections may do to the server: leave, lie, stall, come in thousands. */
+/** Tests the server against connections that close early, send malformed requests, stall, or arrive in thousands. */
 @Isolated("counts threads")
 final class ConnectionsTest {
     private final CmqFixture fixture = new CmqFixture(Map.of("request-timeout-seconds", "1", "max-long-polls", "1500"));

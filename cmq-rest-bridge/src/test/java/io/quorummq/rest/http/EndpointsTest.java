@@ -23,7 +23,7 @@ import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Where the server listens: several endpoints, TLS, and ports that are taken. */
+/** Tests the server's endpoints: multiple endpoints, TLS, and ports that are already in use. */
 final class EndpointsTest {
     private static final String PASSWORD = "changeit";
 
@@ -119,7 +119,7 @@ final class EndpointsTest {
         out.flush();
     }
 
-    /** Made by the JDK's own tool: the JDK has no API for it. */
+    /** Creates a key store with keytool, because the JDK has no API for generating certificates. */
     private Path keyStore() throws IOException, InterruptedException {
         var file = directory.resolve("server.p12");
         var keytool = Path.of(System.getProperty("java.home"), "bin", "keytool");

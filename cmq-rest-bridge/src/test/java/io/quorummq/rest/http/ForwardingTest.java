@@ -26,7 +26,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Every node answers every request, does what is certain at most once, and waits no longer than somebody listens. */
+/**
+ * Tests request forwarding: every node serves every request, a request is executed at most once, and waiting ends when
+ * the client disconnects.
+ */
 final class ForwardingTest {
     private static final Duration SOON = Duration.ofSeconds(20);
 

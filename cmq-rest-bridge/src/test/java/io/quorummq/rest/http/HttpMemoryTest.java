@@ -16,7 +16,7 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Clients that stop in the middle of a request or a response hold a limited amount of memory. */
+/** Tests that clients that stall in the middle of a request or a response hold only a limited amount of memory. */
 final class HttpMemoryTest {
     private static final String MEGABYTE = "1048576";
 

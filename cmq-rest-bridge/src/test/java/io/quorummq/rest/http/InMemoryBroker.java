@@ -38,8 +38,9 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps queues in memory by a clock that the test moves: leases, delays, retention, dead letters by count and long polls
- * as the port promises them. Stages complete before the call returns, unless the test says otherwise.
+ * An in-memory broker driven by a manual clock. It implements leases, delays, retention, dead-lettering by receive
+ * count and long polls as the broker interface specifies. Stages complete before the call returns, unless the test
+ * arranges otherwise.
  */
 final class InMemoryBroker implements Broker {
     volatile FeatureLevel level = FeatureLevel.LATEST;
@@ -59,27 +60,27 @@ final class InMemoryBroker implements Broker {
         clock.onAdvance(this::wakeAll);
     }
 
-    /** From now on every call fails like this. */
+    /** Makes every subsequent call fail with the given exception. */
     synchronized void failWith(RuntimeException bug) {
         failure = bug;
     }
 
-    /** From now on messages are stored but their ids come only when this completes. */
+    /** Makes subsequent sends store their messages but return the IDs only when the given future completes. */
     synchronized void sendsWaitFor(CompletableFuture<Void> durable) {
         sendsWaitFor = durable;
     }
 
-    /** From now on every queue claims to hold this many messages more than it does. */
+    /** Makes every queue report the given number of messages in addition to those that it holds. */
     synchronized void pretend(long messages) {
         pretendedMessages = messages;
     }
 
-    /** A queue as JMS or AMQP would make it: CMQ's limits do not bind it. */
+    /** Creates a queue as JMS or AMQP would, to which CMQ's limits do not apply. */
     synchronized QueueRecord createUngoverned(String name) {
         return put(new QueueName(name), QueueAttributes.UNSET, false).queue;
     }
 
-    /** Closes as a broker does whose node leads no more: the receives that wait are told so. */
+    /** Closes the broker as on a loss of leadership, which fails all waiting receives. */
     void close() {
         var waiters = new ArrayList<Waiter>();
         synchronized (this) {
@@ -88,7 +89,7 @@ final class InMemoryBroker implements Broker {
         waiters.forEach(waiter -> waiter.completeExceptionally(new BrokerClosedException()));
     }
 
-    /** Runs this in the middle of the next call that looks for queues. */
+    /** Runs the task during the next call that looks up queues. */
     synchronized void onNextLook(Runnable task) {
         onNextLook = task;
     }
@@ -180,7 +181,7 @@ final class InMemoryBroker implements Broker {
         return CompletableFuture.completedStage(null);
     }
 
-    /** Keeps nothing. */
+    /** Is not supported, because this broker does not retain consumed messages. */
     @Override
     public CompletionStage<RewindPreview> previewRewind(QueueRecord queue, Instant since) {
         throw new UnsupportedOperationException();
@@ -361,7 +362,7 @@ final class InMemoryBroker implements Broker {
         return found;
     }
 
-    /** Completes outside the lock: those who wait may call back. */
+    /** Completes the waiting receives outside the lock, because their callbacks may call back into the broker. */
     private void wakeAll() {
         var woken = new LinkedHashMap<Waiter, List<Delivery>>();
         synchronized (this) {

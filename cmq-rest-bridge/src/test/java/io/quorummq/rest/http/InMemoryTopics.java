@@ -26,7 +26,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Keeps topics in memory beside the queues of a broker in memory, and what HTTP endpoints would be sent. */
+/** In-memory topics for an in-memory broker. Messages for HTTP endpoints are recorded instead of being pushed. */
 final class InMemoryTopics implements TopicBroker {
     private final InMemoryBroker queues;
     private final InstantSource clock;
@@ -40,7 +40,7 @@ final class InMemoryTopics implements TopicBroker {
         this.clock = clock;
     }
 
-    /** What the subscription of this id would push, in order. */
+    /** Returns the messages that the subscription with the given ID would push, in order. */
     synchronized List<PublishedMessage> toPush(String id) {
         return List.copyOf(toPush.getOrDefault(id, List.of()));
     }

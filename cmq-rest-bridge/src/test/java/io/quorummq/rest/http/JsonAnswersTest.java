@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Callers and nodes of other releases read these answers: their bytes stay. */
+/** Pins the exact bytes of responses, because clients and nodes of other releases parse them. */
 final class JsonAnswersTest {
     private final JsonAnswers answers = new JsonAnswers(false);
 

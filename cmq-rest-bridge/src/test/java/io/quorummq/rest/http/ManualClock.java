@@ -6,7 +6,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** A clock that stands until it is moved, and tells those who wait for a time when it has come. */
+/** A clock that moves only when it is advanced, and then notifies its listeners. */
 final class ManualClock implements InstantSource {
     private final CopyOnWriteArrayList<Runnable> listeners = new CopyOnWriteArrayList<>();
     private volatile Instant now;

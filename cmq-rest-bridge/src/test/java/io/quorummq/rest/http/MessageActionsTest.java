@@ -13,7 +13,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What the actions on messages promise, over real HTTP. */
+/** Tests the message actions over real HTTP. */
 final class MessageActionsTest {
     private final CmqFixture fixture = new CmqFixture();
     private final CmqCaller cmq = fixture.caller();

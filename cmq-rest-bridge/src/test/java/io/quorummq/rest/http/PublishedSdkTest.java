@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The published Java SDK, unchanged but for its endpoint, drives every action that it has. */
+/** Runs every action of the published Java SDK, which is unmodified except for its endpoint. */
 final class PublishedSdkTest {
     /** The SDK signs with the wall clock. */
     private final Instant now = InstantSource.system().instant();

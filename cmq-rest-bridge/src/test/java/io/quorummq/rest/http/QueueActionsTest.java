@@ -10,9 +10,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What the actions on queues promise, over real HTTP. */
+/** Tests the queue actions over real HTTP. */
 final class QueueActionsTest {
-    /** The number of a limit that nobody set. */
+    /** The value reported for a limit that is not set. */
     private static final long NO_LIMIT = 2_147_483_647;
 
     private final CmqFixture fixture = new CmqFixture(Map.of("advertised-addresses", "a:1, b:2"));

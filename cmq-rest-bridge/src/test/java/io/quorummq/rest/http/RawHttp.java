@@ -7,7 +7,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.IOException;
 import java.net.Socket;
 
-/** Bytes over a socket, for what no HTTP client would send. */
+/** Sends raw bytes over a socket, for requests that no HTTP client would send. */
 final class RawHttp {
     private static final int TIMEOUT_MILLIS = 20_000;
 
@@ -24,7 +24,10 @@ final class RawHttp {
         return socket;
     }
 
-    /** A request with this Host header; answers all that comes until the server closes. */
+    /**
+     * Sends a request with the given Host header, and returns everything received until the server closes the
+     * connection.
+     */
     static String exchange(CmqFixture fixture, String method, String host, String path, String form)
             throws IOException {
         var get = "GET".equals(method);
@@ -33,7 +36,7 @@ final class RawHttp {
         return exchange(fixture, get ? head + "\r\n" : head + "Content-Length: " + form.length() + "\r\n\r\n" + form);
     }
 
-    /** Sends the characters as bytes; answers all that comes until the server closes. */
+    /** Sends each character as one byte, and returns everything received until the server closes the connection. */
     static String exchange(CmqFixture fixture, String bytes) throws IOException {
         try (var socket = connect(fixture)) {
             socket.getOutputStream().write(bytes.getBytes(ISO_8859_1));

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** A caller learns only that it is refused; the log tells the operator why. */
+/** Tests that the reason for an authentication failure is logged for the operator but not revealed to the caller. */
 @Isolated("reads a log that others write to")
 final class RefusalLogTest {
     private static final String PATH = "/v2/index.php";

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Every refusal of the queue half of CMQ's error table, in CMQ's own words, over real HTTP. */
+/** Tests over real HTTP that every queue-related error in CMQ's error table is returned with CMQ's code and text. */
 final class RefusalsTest {
     private final CmqFixture fixture = new CmqFixture(Map.of(
             "max-queues", "12",

@@ -19,7 +19,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** How requests are read and who is let in, over real HTTP: what the published SDKs force, and the order of verdicts. */
+/**
+ * Tests request parsing and authentication over real HTTP, including the behavior that the published SDKs require and
+ * the order of the checks.
+ */
 final class RequestParsingTest {
     private final CmqFixture fixture =
             new CmqFixture(CmqFixture.NOON, Map.of(), new Credential("AKIDother", "another"));

@@ -24,15 +24,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What no published SDK sends; {@code PublishedSdksIT} has the rest. */
+/** Tests TCP frames that no published SDK sends. {@code PublishedSdksIT} covers the rest. */
 final class TcpFramesTest {
     private static final HexFormat HEX = HexFormat.of();
     private static final String HEARTBEAT = "0801109008";
 
-    /** From the queue q, waiting for 30 s. */
+    /** A receive from queue q that waits for 30 s. */
     private static final String PULL = "080110ff07d20c050a0171101e";
 
-    /** An x to the queue q. */
+    /** A send of the body x to queue q. */
     private static final String SEND = "080210fd07c20c060a0171120178";
 
     @AutoClose

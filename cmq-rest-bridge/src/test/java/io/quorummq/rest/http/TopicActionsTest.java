@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What the actions on topics and subscriptions promise, over real HTTP. */
+/** Tests the topic and subscription actions over real HTTP. */
 final class TopicActionsTest {
     private static final String HOOK = "http://127.0.0.1:9000/hook?from=news";
 
@@ -93,7 +93,7 @@ final class TopicActionsTest {
         assertThat(names(subscriptions, "subscriptionList", "subscriptionId")).allMatch(id -> id.startsWith("subsc-"));
     }
 
-    /** CMQ's own demo sends the format JSON for a queue. */
+    /** CMQ's own demo sends the format JSON for a queue subscription. */
     @ParameterizedTest
     @CsvSource({"queue,JSON", "Queue,SIMPLIFIED", "QUEUE,''"})
     void aSubscribedQueueGetsTheBodyAlone(String protocol, String format) {
@@ -163,7 +163,7 @@ final class TopicActionsTest {
                 .containsEntry("filterTags", List.of("apple"))
                 .doesNotContainValue("s3cret");
 
-        // what the PHP SDK sends back with every change
+        // The PHP SDK sends the protocol and the endpoint with every change.
         set(
                 "hook",
                 "protocol",
@@ -232,10 +232,10 @@ final class TopicActionsTest {
         cmq.call("PublishMessage", "topicName", "news", "msgBody", "2", "msgTag.1", "x", "msgTag.2", "pear");
         assertThat(bodies(fruit)).containsExactly("2");
         assertThat(attributes("fruit")).containsEntry("msgCount", 1L);
-        // so does the published Java SDK spell it
+        // The published Java SDK spells the action this way.
         assertThat(cmq.call("ClearSUbscriptionFIlterTags", "topicName", "news", "subscriptionName", "Fruit"))
                 .containsEntry("code", 0L);
-        // and so the Go SDKs
+        // The Go SDKs send the parameter name with a trailing space.
         assertThat(cmq.call("ClearSubscriptionFilterTags", "topicName", "news", "subscriptionName ", "fruit"))
                 .containsEntry("code", 0L);
         cmq.call("PublishMessage", "topicName", "news", "msgBody", "3");

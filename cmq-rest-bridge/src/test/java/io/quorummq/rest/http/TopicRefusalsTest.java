@@ -20,7 +20,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Every refusal of the topic half of CMQ's error table, in CMQ's own words, over real HTTP. */
+/** Tests over real HTTP that every topic-related error in CMQ's error table is returned with CMQ's code and text. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class TopicRefusalsTest {
     private final CmqFixture fixture = new CmqFixture(Map.of("max-message-bytes", "20000"));
@@ -44,7 +44,10 @@ final class TopicRefusalsTest {
         fixture.close();
     }
 
-    /** A plus stands for a blank, LONG for 65 letters, LONGEST for a path that makes 501 characters, DOTS for 16 dots. */
+    /**
+     * In the table, a plus sign stands for a space, LONG for 65 letters, LONGEST for a path that makes the URL 501
+     * characters long, and DOTS for 16 dots.
+     */
     @ParameterizedTest(name = "{0} {1}: {2}")
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             CreateTopic | topicName= | 4000 (10390)lacked of required parameter topicName
@@ -181,7 +184,7 @@ final class TopicRefusalsTest {
         }
     }
 
-    /** All that a refused call could have changed. */
+    /** Returns all state that a rejected call could have changed. */
     private List<Object> state() {
         var topics = fixture.broker.topics();
         return Stream.concat(

@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** Two servers in one JVM over one broker, which is active on the one that leads, if any does. */
+/** Two HTTP servers in one JVM that share one broker, which is active on whichever of them is the leader, if any. */
 final class TwoNodes implements AutoCloseable {
     final ManualClock clock = new ManualClock(CmqFixture.NOON);
     final InMemoryBroker broker = new InMemoryBroker(clock);
@@ -39,7 +39,7 @@ final class TwoNodes implements AutoCloseable {
         this(Map.of());
     }
 
-    /** Makes this one lead, or nobody. */
+    /** Makes the given node the leader. Null means that there is no leader. */
     void lead(@Nullable Node next) {
         CompletableFuture<Void> changed;
         synchronized (this) {
@@ -50,7 +50,7 @@ final class TwoNodes implements AutoCloseable {
         changed.complete(null);
     }
 
-    /** From now on this is what carries requests from node to node. */
+    /** Replaces the link that forwards requests between the nodes. */
     void linkedBy(Link another) {
         link = another;
     }

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What no published SDK sends; {@code PublishedSdksIT} has the rest. */
+/** Tests API 3.0 requests that no published SDK sends. {@code PublishedSdksIT} covers the rest. */
 final class V3RefusalsTest {
     @AutoClose
     private final CmqFixture fixture = new CmqFixture();

@@ -17,7 +17,7 @@ import org.eclipse.jetty.util.Promise;
 import org.eclipse.jetty.util.SocketAddressResolver;
 import org.junit.jupiter.api.Test;
 
-/** The names that are resolved here stand in the test: nothing is looked up or connected to. */
+/** Tests the guard with a stub resolver, so that no DNS lookup or connection is made. */
 final class EndpointGuardTest {
     @Test
     void whatWasCheckedIsWhatIsConnectedTo() {

@@ -16,16 +16,16 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** A subscription's queue in memory, with a clock that stands until it is moved. */
+/** An in-memory subscription queue with a manually advanced clock. */
 final class FakePushQueue implements PushQueue {
-    /** How often each message was handed out and not given back. */
+    /** The number of times each message was leased and not released. */
     final Map<Long, Integer> attempts = new TreeMap<>();
 
     final List<Duration> postponed = new ArrayList<>();
     final List<Long> deleted = new ArrayList<>();
     final List<Long> givenUp = new ArrayList<>();
 
-    /** When outcomes are stored. */
+    /** Completes when outcomes count as stored. */
     CompletableFuture<Void> stored = CompletableFuture.completedFuture(null);
 
     private final Map<Long, Instant> visible = new TreeMap<>();
@@ -60,7 +60,7 @@ final class FakePushQueue implements PushQueue {
         serve();
     }
 
-    /** Has the next lease be so far gone when its messages are handed out. */
+    /** Sets the time that remains on the next lease when its messages are delivered. */
     synchronized void leaseFor(Duration left) {
         leased = left;
     }
@@ -100,7 +100,7 @@ final class FakePushQueue implements PushQueue {
             }
             if (!messages.isEmpty()) {
                 leased = Duration.ofSeconds(20);
-                most = 0; // another thread must not serve the same request before it is completed below
+                most = 0; // Prevent another thread from serving the same request before it is completed below.
             }
         }
         if (!messages.isEmpty()) {

@@ -13,7 +13,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
-/** An HTTP proxy that records each request and tunnels it to one endpoint of the test, whatever target the request names. */
+/**
+ * An HTTP proxy that records each request and tunnels it to one test endpoint, regardless of the target in the request.
+ */
 final class LoopbackProxy implements AutoCloseable {
     final List<String> requests = new CopyOnWriteArrayList<>();
 
@@ -42,7 +44,7 @@ final class LoopbackProxy implements AutoCloseable {
                 copy(client, endpoint);
             }
         } catch (IOException closed) {
-            // the test is over
+            // The test has ended.
         }
     }
 
@@ -50,7 +52,7 @@ final class LoopbackProxy implements AutoCloseable {
         try (to) {
             from.getInputStream().transferTo(to.getOutputStream());
         } catch (IOException closed) {
-            // by either side
+            // One of the two sides closed the connection.
         }
     }
 

@@ -10,7 +10,7 @@ import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Decides of addresses alone: nothing is looked up or connected to. */
+/** Tests the classification of IP addresses, without any DNS lookup or connection. */
 final class PublicAddressesTest {
     @ParameterizedTest
     @ValueSource(

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Every endpoint is a server of the test on loopback. */
+/** Tests the push client against test servers on the loopback interface. */
 final class PushClientTest {
     private static final Duration LONG = Duration.ofSeconds(15);
     private static final PushClient CLIENT = Samples.loopbackClient(Map.of("push-allowed-networks", "127.0.0.1"));
@@ -123,7 +123,7 @@ final class PushClientTest {
         }
     }
 
-    /** The client's clock shows 2026-05-04T03:02:01.250Z. */
+    /** Runs with the client's clock fixed at 2026-05-04T03:02:01.250Z. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             429 | 120                           |                               | 120
@@ -184,7 +184,7 @@ final class PushClientTest {
         try (var endless = new RawEndpoint((request, out) -> {
                     out.write("HTTP/1.1 200 OK\r\nContent-Length: 1000000000\r\n\r\n".getBytes(ISO_8859_1));
                     while (true) {
-                        out.write(new byte[8192]); // until the client hangs up
+                        out.write(new byte[8192]); // Keep writing until the client disconnects.
                     }
                 });
                 var stalled = new RawEndpoint(RawEndpoint.always("HTTP/1.1 200 OK\r\nContent-Length: 5\r\n\r\nab"))) {
@@ -222,7 +222,7 @@ final class PushClientTest {
             for (var host : List.of("127.0.0.1", "localhost", "[::ffff:127.0.0.1]")) {
                 var uri = URI.create(endpoint.uri("/").toString().replace("127.0.0.1", host));
 
-                // twice: a refusal leaves the way open for the next request
+                // Post twice, to check that a rejection does not block the next request.
                 for (var i = 0; i < 2; i++) {
                     assertThatThrownBy(() -> client.post("a", uri, Samples.request(), LONG)
                                     .join())

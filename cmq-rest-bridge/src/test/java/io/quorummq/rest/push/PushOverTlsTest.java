@@ -19,7 +19,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** Sets what the whole process trusts, as an operator does with {@code -Djavax.net.ssl.trustStore}. */
+/**
+ * Tests pushes over TLS. The test sets the JVM-wide trust store, as an operator does with
+ * {@code -Djavax.net.ssl.trustStore}.
+ */
 @Isolated
 final class PushOverTlsTest {
     private static final String TRUST_STORE = "javax.net.ssl.trustStore";
@@ -45,7 +48,7 @@ final class PushOverTlsTest {
                 assertThat(post(endpoint, "127.0.0.1", "")).isEqualTo(200);
                 assertThatThrownBy(() -> post(endpoint, "localhost", "")).hasCauseInstanceOf(SSLException.class);
 
-                // The tunnel leads to 127.0.0.1 in both cases, but the certificate must have the name of the URL.
+                // The tunnel leads to 127.0.0.1 in both cases, but the certificate must match the host name in the URL.
                 var proxyUrl = "http://" + proxy.authority();
                 assertThat(post(endpoint, "shop.test", proxyUrl)).isEqualTo(200);
                 assertThatThrownBy(() -> post(endpoint, "other.test", proxyUrl)).hasCauseInstanceOf(SSLException.class);
@@ -75,7 +78,7 @@ final class PushOverTlsTest {
         return context;
     }
 
-    /** Made by the JDK's own tool: the JDK has no API for it. */
+    /** Creates a key store with keytool, because the JDK has no API for generating certificates. */
     private Path keyStore() throws Exception {
         var file = directory.resolve("server.p12");
         var made = new ProcessBuilder(

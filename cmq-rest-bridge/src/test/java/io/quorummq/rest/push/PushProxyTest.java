@@ -14,7 +14,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The proxy and the endpoint are servers of the test, and every host name resolves to the loopback address. */
+/**
+ * Tests pushes through a proxy. The proxy and the endpoint are test servers, and every host name resolves to the
+ * loopback address.
+ */
 final class PushProxyTest {
     @AutoClose
     private final RawEndpoint endpoint = new RawEndpoint(RawEndpoint.always("HTTP/1.1 204 No Content\r\n\r\n"));
@@ -68,7 +71,7 @@ final class PushProxyTest {
         try (var rejecting =
                         new RawEndpoint(RawEndpoint.always(line.replace("LONG", "x".repeat(20_000)) + "\r\n\r\n"));
                 var client = client("me:s3cret@my_proxy:" + rejecting.uri("/").getPort(), "127.0.0.1", "")) {
-            // more often than the client has connections
+            // Post more often than the client has connections.
             for (var i = 0; i < 3; i++) {
                 assertThatThrownBy(() -> post(client))
                         .hasMessageContainingAll("proxy my_proxy:", reason)

@@ -96,7 +96,10 @@ final class PushRequestTest {
         }
     }
 
-    /** The example of docs/push.md, computed by the standard tools: printf '77.1800000000.hello' | openssl dgst -sha256 -hmac my-key -binary | base64. */
+    /**
+     * Checks the example in docs/push.md, which was computed with standard tools: printf '77.1800000000.hello' |
+     * openssl dgst -sha256 -hmac my-key -binary | base64.
+     */
     @ParameterizedTest
     @CsvSource({"my-key", "whsec_bXkta2V5"})
     void theSignatureIsThatOfStandardWebhooks(String key) {

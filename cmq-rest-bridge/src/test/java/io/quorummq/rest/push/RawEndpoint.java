@@ -18,7 +18,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 
-/** An HTTP server on loopback that answers whatever the test says, be it no HTTP at all. */
+/** A loopback server that responds with whatever bytes the test specifies, even if they are not valid HTTP. */
 final class RawEndpoint implements AutoCloseable {
     private static final Pattern LENGTH = Pattern.compile("(?i)\r\ncontent-length: *(\\d+)");
 
@@ -30,7 +30,7 @@ final class RawEndpoint implements AutoCloseable {
     private final Answer answer;
     private final ExecutorService threads = Executors.newCachedThreadPool(new DaemonThreads("endpoint"));
 
-    /** Answers a request, whose line, headers and body are given. */
+    /** Writes the response to a request, given its request line, headers and body. */
     interface Answer {
         void write(String request, OutputStream out) throws IOException;
     }
@@ -61,7 +61,7 @@ final class RawEndpoint implements AutoCloseable {
                 threads.execute(() -> serve(socket));
             }
         } catch (IOException stopped) {
-            // the test is over
+            // The test has ended.
         }
     }
 

@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** A subscription and its messages, for tests that care for a part of them. */
+/** Sample subscriptions and messages, for tests that care about only some of their fields. */
 final class Samples {
     static final Instant PUBLISHED = Instant.parse("2026-05-04T03:02:01.250Z");
 
@@ -64,7 +64,10 @@ final class Samples {
         return PushRequest.of(message("hello", false, "red", "蓝"), subscription(target), target, "", Instant.EPOCH);
     }
 
-    /** A client with these properties of {@code broker.xml}, for which every host name resolves to the loopback address. */
+    /**
+     * Returns a client with the given {@code broker.xml} properties, for which every host name resolves to the loopback
+     * address.
+     */
     static PushClient loopbackClient(Map<String, String> properties) {
         return new PushClient(
                 2,

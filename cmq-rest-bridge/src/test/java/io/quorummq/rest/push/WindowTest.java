@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 
 final class WindowTest {
     private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
-    /** The registry holds the value of a gauge only weakly. */
+    /** Kept in a field because the registry holds only a weak reference to a gauge's value. */
     private final PushMeters meters = new PushMeters(registry);
 
     private BodyMemory memory = new BodyMemory(10_000);
@@ -72,7 +72,7 @@ final class WindowTest {
 
     @Test
     void bodiesThatAreOnTheirWayHaveABoundWhoeverTheyAreFor() {
-        memory = new BodyMemory(300); // three bodies
+        memory = new BodyMemory(300); // Room for three bodies.
         var answers = new ArrayList<CompletableFuture<PushResponse>>();
         var queues = List.of(
                 open(RetryPolicy.BACKOFF_RETRY, message -> held(answers)),
@@ -153,7 +153,7 @@ final class WindowTest {
         assertThat(posted).hasSize(5);
         assertThat(failing()).isOne();
 
-        // the probes come at the pace of the policy
+        // The probes follow the delays of the retry policy.
         for (var pause = 1; pause <= 4; pause *= 2) {
             var before = posted.size();
             queue.advance(Duration.ofSeconds(pause).minusMillis(1));
@@ -177,7 +177,7 @@ final class WindowTest {
         var queue =
                 open(RetryPolicy.EXPONENTIAL_DECAY_RETRY, message -> posted.size() <= 8 ? status(200) : held(answers));
         queue.publish(LongStream.rangeClosed(1, 8).toArray());
-        queue.publish(11, 12, 13, 14, 15); // and three more are asked for
+        queue.publish(11, 12, 13, 14, 15); // The window now requests three more messages.
         fail(answers);
 
         queue.publish(21, 22, 23);
@@ -203,7 +203,7 @@ final class WindowTest {
 
         queue.publish(1);
 
-        assertThat(timeouts).containsExactly(Duration.ofSeconds(15)); // of the lease after that
+        assertThat(timeouts).containsExactly(Duration.ofSeconds(15)); // This timeout belongs to the following lease.
         assertThat(queue.attempts).containsEntry(1L, 1);
         assertThat(queue.deleted).containsExactly(1L);
     }
@@ -315,7 +315,7 @@ final class WindowTest {
         assertThat(posted).isEmpty();
     }
 
-    /** An endpoint that answers when the test says so. */
+    /** Returns a response future that the test completes later. */
     private static CompletableFuture<PushResponse> held(List<CompletableFuture<PushResponse>> answers) {
         var answer = new CompletableFuture<PushResponse>();
         answers.add(answer);
@@ -358,7 +358,7 @@ final class WindowTest {
         return registry.get("quorummq.push.endpoints.failing").gauge().value();
     }
 
-    /** Looks at the clock all the time, which the tests move. */
+    /** A timer that shortens all delays, so that it keeps polling the clock that the tests advance. */
     private static final class ImpatientTimer extends ScheduledThreadPoolExecutor {
         final AtomicInteger scheduled = new AtomicInteger();
 
@@ -366,7 +366,7 @@ final class WindowTest {
             super(1, new DaemonThreads("timer"));
         }
 
-        /** Waits until every task that is scheduled now has run. */
+        /** Waits until every currently scheduled task has run. */
         void awaitTurn() {
             Future<?> last = super.schedule(() -> {}, 10, TimeUnit.MILLISECONDS);
             assertThat(last).succeedsWithin(Duration.ofSeconds(30));

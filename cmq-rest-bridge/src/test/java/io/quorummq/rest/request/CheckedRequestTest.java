@@ -11,12 +11,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Nodes of different releases forward requests to each other: these bytes stay. */
+/** Pins the encoding of forwarded requests, because nodes of different releases exchange them. */
 final class CheckedRequestTest {
-    private static final String FORWARDED = "01" // the version
-            + "0000000000001267" // the id
-            + "0000000000000007" // the caller's own id
-            + "00000000000005dc" // the milliseconds that it has waited
+    private static final String FORWARDED = "01" // version
+            + "0000000000001267" // request ID
+            + "0000000000000007" // client request ID
+            + "00000000000005dc" // time waited, in milliseconds
             + "0000000b" + "53656e644d657373616765" // SendMessage
             + "0000000e" + "6c6f63616c686f73743a38303830" // localhost:8080
             + "00000008" + "5365637265744964" + "00000005" + "414b494478" // SecretId, AKIDx

@@ -24,13 +24,14 @@ import org.apache.qpid.jms.jndi.ReadOnlyContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A JNDI context made of properties, without a directory server.
+ * Creates a JNDI context from properties, without a directory server.
  *
- * <p>{@code connectionfactory.NAME=quorummq://...}, {@code queue.NAME=...} and {@code topic.NAME=...} bind a name each;
- * {@code java.naming.security.principal} and {@code .credentials} are secretId and secretKey of the factories. The
- * properties are those of the environment and of the file or URL that {@code java.naming.provider.url} names; where
- * that is a {@code quorummq://} URI itself, it is bound as {@value #DEFAULT_FACTORY}. Any queue and topic can be looked
- * up as {@code dynamicQueues/NAME} and {@code dynamicTopics/NAME}.
+ * <p>Each of {@code connectionfactory.NAME=quorummq://...}, {@code queue.NAME=...} and {@code topic.NAME=...} binds one
+ * name. {@code java.naming.security.principal} and {@code .credentials} are the secretId and secretKey of the
+ * connection factories. Properties are read from the environment and from the file or URL given in
+ * {@code java.naming.provider.url}. If that value is itself a {@code quorummq://} URI, a connection factory for it is
+ * bound as {@value #DEFAULT_FACTORY}. Any queue or topic can be looked up as {@code dynamicQueues/NAME} or
+ * {@code dynamicTopics/NAME}.
  */
 public final class QuorumMqInitialContextFactory implements InitialContextFactory {
     private static final String DEFAULT_FACTORY = "ConnectionFactory";
@@ -100,7 +101,7 @@ public final class QuorumMqInitialContextFactory implements InitialContextFactor
         try {
             return new URL(location);
         } catch (MalformedURLException e) {
-            // a plain path then
+            // Not a URL, so the location is a file path.
             return null;
         }
     }
@@ -111,7 +112,7 @@ public final class QuorumMqInitialContextFactory implements InitialContextFactor
         return exception;
     }
 
-    @SuppressWarnings("unchecked") // the parent implements generic methods without generics
+    @SuppressWarnings("unchecked") // The superclass implements generic methods with raw types.
     private static final class DynamicQueues extends LazyCreateContext {
         private static final long serialVersionUID = 1L;
 
@@ -121,7 +122,7 @@ public final class QuorumMqInitialContextFactory implements InitialContextFactor
         }
     }
 
-    @SuppressWarnings("unchecked") // the parent implements generic methods without generics
+    @SuppressWarnings("unchecked") // The superclass implements generic methods with raw types.
     private static final class DynamicTopics extends LazyCreateContext {
         private static final long serialVersionUID = 1L;
 

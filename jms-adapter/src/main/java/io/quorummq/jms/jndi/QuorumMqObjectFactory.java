@@ -10,9 +10,11 @@ import javax.naming.Reference;
 import javax.naming.spi.ObjectFactory;
 import org.jspecify.annotations.Nullable;
 
-/** Makes a connection factory again out of what a directory stored of it. */
+/** Recreates a connection factory from the reference that is stored in a JNDI directory. */
 public final class QuorumMqObjectFactory implements ObjectFactory {
-    /** Null for what is not a reference to a connection factory, as the contract demands. */
+    /**
+     * Returns the connection factory, or null if the object is not a reference to one, as the JNDI contract requires.
+     */
     @Override
     public @Nullable Object getObjectInstance(
             @Nullable Object object,

@@ -19,7 +19,7 @@ import javax.naming.NamingException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Looks names up, which is what the factory is for; every name and location here is the test's own. */
+/** Tests JNDI lookups, which are the purpose of the factory. All names and locations are defined by the test. */
 @SuppressWarnings("BanJNDI")
 final class QuorumMqInitialContextFactoryTest {
     @TempDir

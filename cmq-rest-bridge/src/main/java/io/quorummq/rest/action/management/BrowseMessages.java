@@ -12,7 +12,7 @@ import io.quorummq.rest.action.Reply;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
-/** Shows messages of a queue, and leaves them as they are. */
+/** Returns messages of a queue without changing them. */
 public final class BrowseMessages implements Action {
     private static final int OFFSET_MAX = 10_000;
     private static final int LIMIT_DEFAULT = 20;

@@ -8,7 +8,7 @@ import io.quorummq.rest.action.Params;
 import io.quorummq.rest.action.Reply;
 import java.util.concurrent.CompletionStage;
 
-/** Stops a move, and tells how far it came. */
+/** Cancels a move and returns its progress. */
 public final class CancelMove implements Action {
 
     @Override

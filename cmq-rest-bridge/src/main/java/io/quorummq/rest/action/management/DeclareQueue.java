@@ -9,7 +9,7 @@ import io.quorummq.rest.action.Params;
 import io.quorummq.rest.action.Reply;
 import java.util.concurrent.CompletionStage;
 
-/** Makes a queue or a durable subscription of any name, unless it is there. */
+/** Creates a queue or a durable subscription with any name, unless it already exists. */
 public final class DeclareQueue implements Action {
 
     @Override

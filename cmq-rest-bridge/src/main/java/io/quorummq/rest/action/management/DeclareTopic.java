@@ -8,7 +8,7 @@ import io.quorummq.rest.action.Params;
 import io.quorummq.rest.action.Reply;
 import java.util.concurrent.CompletionStage;
 
-/** Makes a topic of any name, unless it is there. */
+/** Creates a topic with any name, unless it already exists. */
 public final class DeclareTopic implements Action {
 
     @Override

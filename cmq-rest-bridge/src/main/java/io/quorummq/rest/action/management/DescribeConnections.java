@@ -9,7 +9,7 @@ import io.quorummq.rest.action.Params;
 import io.quorummq.rest.action.Reply;
 import java.util.concurrent.CompletionStage;
 
-/** Lists the clients of all protocols but this one. */
+/** Lists the client connections of all protocols except CMQ's. */
 public final class DescribeConnections implements Action {
 
     @Override

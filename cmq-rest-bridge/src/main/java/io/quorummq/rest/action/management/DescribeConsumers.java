@@ -9,7 +9,7 @@ import io.quorummq.rest.action.Params;
 import io.quorummq.rest.action.Reply;
 import java.util.concurrent.CompletionStage;
 
-/** Lists who receives from a queue. */
+/** Lists the consumers of a queue. */
 public final class DescribeConsumers implements Action {
 
     @Override

@@ -9,7 +9,7 @@ import io.quorummq.rest.action.Params;
 import io.quorummq.rest.action.Reply;
 import java.util.concurrent.CompletionStage;
 
-/** Lists dead letters by where they are, where they came from, and why. */
+/** Lists dead letters grouped by their current queue, their source queue and the reason. */
 public final class DescribeDeadLetters implements Action {
 
     @Override

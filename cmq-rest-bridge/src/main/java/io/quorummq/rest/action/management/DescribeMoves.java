@@ -8,7 +8,7 @@ import io.quorummq.rest.action.Params;
 import io.quorummq.rest.action.Reply;
 import java.util.concurrent.CompletionStage;
 
-/** Tells how far moves have come. */
+/** Lists moves and their progress. */
 public final class DescribeMoves implements Action {
 
     @Override

@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.concurrent.CompletionStage;
 
-/** Tells the counts of all queues together, and which of them nobody attends to. */
+/** Returns the totals of all queues, and the queues that have a backlog but no consumers. */
 public final class DescribeOverview implements Action {
     private static final Duration UNATTENDED = Duration.ofMinutes(5);
     private static final int NAMED_MAX = 10;

@@ -13,7 +13,7 @@ import java.util.Comparator;
 import java.util.concurrent.CompletionStage;
 import java.util.function.ToLongFunction;
 
-/** Lists queues of every name with their counts. */
+/** Lists all queues with their counts, including those whose names CMQ does not allow. */
 public final class DescribeQueues implements Action {
 
     @Override
@@ -32,7 +32,7 @@ public final class DescribeQueues implements Action {
                 .answer();
     }
 
-    /** The greatest come first, equal ones by name. */
+    /** Returns the sort key. Queues are sorted by it in descending order, and by name if it is equal. */
     private static ToLongFunction<Counts> measure(Params params, long now) {
         return switch (params.oneOf("sort", "name", "messages", "oldest", "consumers", "deadLettered")) {
             case "messages" -> Counts::messages;

@@ -10,7 +10,7 @@ import io.quorummq.rest.action.Reply;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 
-/** Lists tenants with what they use and their limits: all for an operator, else the caller's own. */
+/** Lists tenants with their usage and limits. An operator sees all tenants, and other callers see only their own. */
 public final class DescribeTenants implements Action {
     @Override
     public CompletionStage<Reply> perform(Queues queues, Params params, Caller caller) {

@@ -9,7 +9,7 @@ import io.quorummq.rest.action.Params;
 import io.quorummq.rest.action.Reply;
 import java.util.concurrent.CompletionStage;
 
-/** Lists topics of every name with the counts of their subscriptions. */
+/** Lists all topics with the counts of their subscriptions, including those whose names CMQ does not allow. */
 public final class DescribeTopics implements Action {
 
     @Override

@@ -9,7 +9,7 @@ import io.quorummq.rest.action.Params;
 import io.quorummq.rest.action.Reply;
 import java.util.concurrent.CompletionStage;
 
-/** Begins to delete a selection of messages. */
+/** Starts deleting a selection of messages in the background. */
 public final class DiscardMessages implements Action {
 
     @Override

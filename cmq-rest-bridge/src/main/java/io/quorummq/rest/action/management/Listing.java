@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
 
-/** Which part of a list an operator asks for. */
+/** The search word and the page that an operator requests from a list. */
 record Listing(String searchWord, long offset, long limit, long now) {
     private static final int LIMIT_DEFAULT = 50;
     private static final int LIMIT_MAX = 1000;
@@ -20,7 +20,11 @@ record Listing(String searchWord, long offset, long limit, long now) {
                 inventory.now());
     }
 
-    /** @param searched the text of an item in which the search word is looked for */
+    /**
+     * Builds the requested page of a list.
+     *
+     * @param searched returns the text of an item that is matched against the search word
+     */
     <T> Members page(String name, List<T> all, Function<T, String> searched, Function<T, Members> members) {
         var matches = searchWord.isEmpty()
                 ? all

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** The members of an answer, or of an object in one, in the order in which they are put. */
+/** Builds the members of a response, or of an object within one, in insertion order. */
 final class Members {
     private final Map<String, Object> members = new LinkedHashMap<>();
 

@@ -9,7 +9,7 @@ import io.quorummq.rest.action.Params;
 import io.quorummq.rest.action.Reply;
 import java.util.concurrent.CompletionStage;
 
-/** Begins to move messages to another queue, or dead letters back to theirs. */
+/** Starts moving messages to another queue, or redriving dead letters to their source queues. */
 public final class MoveMessages implements Action {
 
     @Override

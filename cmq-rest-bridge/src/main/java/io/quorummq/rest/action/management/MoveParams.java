@@ -7,7 +7,7 @@ import io.quorummq.core.management.Selection;
 import io.quorummq.rest.action.Params;
 import java.util.stream.Collectors;
 
-/** Selections and moves as parameters of a request and as members of an answer. */
+/** Parses message selections and moves from request parameters, and formats moves as response members. */
 final class MoveParams {
     private static final int IDS_MAX = 100;
     private static final int RATE_DEFAULT = 1000;
@@ -36,7 +36,7 @@ final class MoveParams {
     }
 
     static Move.Request request(Params params, Move.Kind kind, String target) {
-        // a script whose variable is not set would take all messages
+        // Rejects an empty ID, because a script with an unset variable would otherwise select all messages.
         params.all().keySet().stream()
                 .filter(name -> name.startsWith("msgId") && params.isEmpty(name))
                 .findAny()

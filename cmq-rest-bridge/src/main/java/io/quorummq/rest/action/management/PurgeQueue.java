@@ -8,7 +8,7 @@ import io.quorummq.rest.action.Params;
 import io.quorummq.rest.action.Reply;
 import java.util.concurrent.CompletionStage;
 
-/** Deletes every message of a queue of any name. */
+/** Deletes every message of a queue with any name. */
 public final class PurgeQueue implements Action {
 
     @Override

@@ -12,7 +12,7 @@ import io.quorummq.rest.action.Reply;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
-/** Sends a text to a queue of any name. */
+/** Sends a text message to a queue with any name. */
 public final class PutMessage implements Action {
 
     @Override

@@ -8,7 +8,7 @@ import io.quorummq.rest.action.Params;
 import io.quorummq.rest.action.Reply;
 import java.util.concurrent.CompletionStage;
 
-/** Deletes a queue of any name and all it holds. */
+/** Deletes a queue with any name and all its messages. */
 public final class RemoveQueue implements Action {
 
     @Override

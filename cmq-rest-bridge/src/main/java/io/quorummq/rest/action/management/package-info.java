@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** The actions for operators, which CMQ does not have: on queues of every name. */
+/**
+ * Management actions for operators, which extend the CMQ API and also work on queues whose names CMQ does not allow.
+ */
 @NullMarked
 package io.quorummq.rest.action.management;
 

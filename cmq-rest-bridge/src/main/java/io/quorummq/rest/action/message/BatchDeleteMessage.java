@@ -18,7 +18,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Deletes the messages that up to 16 receipt handles lease, and lists the handles that lease none. */
+/** Deletes the messages leased by up to 16 receipt handles, and lists the handles that are invalid. */
 public final class BatchDeleteMessage implements QueueAction {
     @Override
     public CompletionStage<Reply> perform(CmqQueue queue, Params params, Caller caller) {
@@ -59,7 +59,9 @@ public final class BatchDeleteMessage implements QueueAction {
         return members;
     }
 
-    /** The handle of a text such as "007" is answered by the broker as "7". */
+    /**
+     * Returns whether the handle was rejected. The broker reports a handle such as "007" in its canonical form, "7".
+     */
     private static boolean isInvalid(String text, Set<String> invalid) {
         return invalid.contains(text)
                 || MessageParams.handle(text)

@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** Leases up to 16 messages to the caller, waiting for the first one if asked to. */
+/** Leases up to 16 messages to the caller, optionally waiting for the first one. */
 public final class BatchReceiveMessage implements QueueAction {
     @Override
     public CompletionStage<Reply> perform(CmqQueue queue, Params params, Caller caller) {

@@ -12,7 +12,7 @@ import io.quorummq.rest.action.Reply;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
-/** Puts up to 16 messages into a queue, all or none, and answers once they are durable. */
+/** Sends up to 16 messages to a queue atomically, and responds once they are durable. */
 public final class BatchSendMessage implements QueueAction {
     @Override
     public CompletionStage<Reply> perform(CmqQueue queue, Params params, Caller caller) {

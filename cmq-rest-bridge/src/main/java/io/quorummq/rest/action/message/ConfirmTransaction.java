@@ -10,7 +10,7 @@ import io.quorummq.rest.action.QueueAction;
 import io.quorummq.rest.action.Reply;
 import java.util.concurrent.CompletionStage;
 
-/** Commits a half message or rolls it back; CMQ has this over TCP alone. */
+/** Commits or rolls back a half message. CMQ offers this operation only over TCP. */
 public final class ConfirmTransaction implements QueueAction {
     @Override
     public CompletionStage<Reply> perform(CmqQueue queue, Params params, Caller caller) {

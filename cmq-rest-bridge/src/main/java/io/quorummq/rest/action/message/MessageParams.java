@@ -22,14 +22,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/** Messages and handles as parameters of a request and as members of an answer. */
+/** Parses messages and receipt handles from request parameters, and formats them as response members. */
 final class MessageParams {
     private static final int HANDLE_LENGTH_MAX = 256;
     private static final String DEDUPLICATION_ID = "deduplicationId";
 
     private MessageParams() {}
 
-    /** How long a message is to stay invisible; the upper end is the queue's business. */
+    /** Returns the requested delay. The upper limit is checked by the queue. */
     static Duration delay(Params params) {
         var seconds = params.longInteger("delaySeconds").orElse(0);
         if (seconds < 0) {
@@ -38,7 +38,7 @@ final class MessageParams {
         return Duration.ofSeconds(seconds);
     }
 
-    /** Sends; once under the same {@code deduplicationId}, if the caller gave one. */
+    /** Sends the messages, deduplicating them if the caller gave a {@code deduplicationId}. */
     static CompletionStage<List<MessageId>> send(
             CmqQueue queue, List<NewMessage> messages, Params params, Caller caller) {
         var id = deduplicationId(params);
@@ -54,7 +54,10 @@ final class MessageParams {
         return id.isPresent() ? queue.sendOnce(messages, id.get()) : queue.send(messages);
     }
 
-    /** One for the whole request; what looks as if it were meant for one message of a batch is not passed over. */
+    /**
+     * Returns the deduplication ID, which applies to the whole request. An ID that appears to be meant for one message
+     * of a batch is rejected rather than ignored.
+     */
     private static Optional<DeduplicationId> deduplicationId(Params params) {
         if (params.all().keySet().stream().anyMatch(name -> name.startsWith(DEDUPLICATION_ID + "."))) {
             throw CmqError.NOT_REPEATABLE.naming(DEDUPLICATION_ID);
@@ -75,7 +78,10 @@ final class MessageParams {
                 DEDUPLICATION_ID, text, "1 to " + DeduplicationId.LENGTH_MAX + " visible ASCII characters");
     }
 
-    /** How long a receive may wait as far as its parameters tell: the queue may say less, and a bad value is refused later. */
+    /**
+     * Returns the longest time that a receive may wait according to its parameters. The queue's setting may be shorter,
+     * and an invalid value is rejected later.
+     */
     static Duration pollingTime(Params params) {
         try {
             var given = params.integer(Attribute.POLLING_WAIT.parameter()).orElse((int) Attribute.POLLING_WAIT.max());
@@ -85,12 +91,12 @@ final class MessageParams {
         }
     }
 
-    /** Receives for a caller who may wait; refuses with 7000/10200 when nothing came. */
+    /** Receives messages with long polling. Fails with 7000/10200 if no message arrived. */
     static CompletionStage<List<Delivery>> receive(CmqQueue queue, int most, Params params, Caller caller) {
         return poll(queue, params, caller, wait -> queue.receive(most, wait));
     }
 
-    /** The same for whatever else callers wait for. */
+    /** Long-polls for any kind of result. Fails with 7000/10200 if none arrived. */
     static <T> CompletionStage<List<T>> poll(
             CmqQueue queue, Params params, Caller caller, Function<Duration, CompletableFuture<List<T>>> take) {
         var given = params.integer(Attribute.POLLING_WAIT.parameter());
@@ -116,7 +122,10 @@ final class MessageParams {
         });
     }
 
-    /** The handle that a text spells, if one of ours can look like it; 4000/10470 for what no handle of CMQ's can be. */
+    /**
+     * Parses a receipt handle, or returns an empty result if it cannot be a QuorumMQ handle. Fails with 4000/10470 if
+     * it cannot be a CMQ handle either.
+     */
     static Optional<ReceiptHandle> handle(String text) {
         if (text.isEmpty()
                 || text.length() > HANDLE_LENGTH_MAX
@@ -142,7 +151,7 @@ final class MessageParams {
         return members;
     }
 
-    /** The characters that the published SDKs allow in a handle. */
+    /** Returns whether the published SDKs allow the character in a handle. */
     private static boolean mayBeInHandle(int c) {
         return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || "%#:_-".indexOf(c) >= 0;
     }

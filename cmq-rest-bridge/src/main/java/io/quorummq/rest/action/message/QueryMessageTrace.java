@@ -16,12 +16,15 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
-/** Tells what became of one message of a queue or a topic, or of all in a time; CMQ has no such action. */
+/**
+ * Returns the trace of one message of a queue or topic, or of all its messages within a time range. CMQ has no such
+ * action.
+ */
 public final class QueryMessageTrace implements Action {
     private static final int EVENTS_DEFAULT = 100;
     private static final int EVENTS_MAX = 1000;
 
-    /** Tells seconds from milliseconds. */
+    /** The highest accepted timestamp, which catches times given in milliseconds instead of seconds. */
     private static final long SECONDS_MAX = 99_999_999_999L;
 
     @Override

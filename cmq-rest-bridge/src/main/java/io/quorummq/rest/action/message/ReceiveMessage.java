@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** Leases one message to the caller, waiting for it if asked to. */
+/** Leases one message to the caller, optionally waiting for it. */
 public final class ReceiveMessage implements QueueAction {
     @Override
     public CompletionStage<Reply> perform(CmqQueue queue, Params params, Caller caller) {

@@ -12,7 +12,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** Tells a sender which of its half messages it is asked about, waiting for the first if asked to; CMQ has this over TCP alone. */
+/**
+ * Returns the half messages whose outcome the producer is being asked for, optionally waiting for the first one. CMQ
+ * offers this operation only over TCP.
+ */
 public final class ReceiveTransactionQuery implements QueueAction {
     @Override
     public CompletionStage<Reply> perform(CmqQueue queue, Params params, Caller caller) {

@@ -12,7 +12,7 @@ import io.quorummq.rest.action.Reply;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** Puts one message into a queue and answers once it is durable. */
+/** Sends one message to a queue and responds once it is durable. */
 public final class SendMessage implements QueueAction {
     @Override
     public CompletionStage<Reply> perform(CmqQueue queue, Params params, Caller caller) {

@@ -11,14 +11,20 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** Attributes of a queue as parameters of a request and as members of an answer. */
+/** Parses queue attributes from request parameters, and formats them as response members. */
 public final class AttributeParams {
-    /** Takes an attribute away. CMQ has no such value; an empty one, which SDKs send for what they do not set, changes nothing. */
+    /**
+     * The value that unsets an attribute. CMQ has no such value. An empty value, which SDKs send for attributes that
+     * they do not set, changes nothing.
+     */
     private static final String NONE = "none";
 
     private AttributeParams() {}
 
-    /** What the caller gave of the attributes; the dead-letter policy as JSON or as flat parameters, not as both. */
+    /**
+     * Returns the attribute changes that the caller requested. The dead-letter policy may be given as JSON or as flat
+     * parameters, but not as both.
+     */
     public static AttributeChanges changes(Params params) {
         var changes = AttributeChanges.none();
         for (var attribute : Attribute.values()) {
@@ -49,7 +55,7 @@ public final class AttributeParams {
         return changes;
     }
 
-    /** The settings and times of a queue, its policy included. */
+    /** Returns the attributes and timestamps of a queue, including its dead-letter policy. */
     static Map<String, Object> members(CmqQueue cmqQueue) {
         var queue = cmqQueue.queue();
         var members = new LinkedHashMap<String, Object>();
@@ -60,7 +66,7 @@ public final class AttributeParams {
                 members.put(attribute.parameter(), attribute.of(queue.attributes()));
             }
         }
-        // CMQ has no such member; the published SDKs pass over what they do not know.
+        // CMQ has no such member, but the published SDKs ignore unknown ones.
         members.put(
                 "unlimited",
                 Arrays.stream(Attribute.values())
@@ -73,7 +79,7 @@ public final class AttributeParams {
         if (policy.isPresent()) {
             var target = cmqQueue.deadLetterQueueId().orElseThrow();
             members.put("deadLetterPolicy", DeadLetterParams.toJson(policy.get(), target));
-            // CMQ has no such member: its policy is set by the name of the queue and answered with the id alone.
+            // CMQ has no such member. Its policy is set with the queue's name but reported only with the ID.
             members.put("deadLetterTarget", policy.get().target().value());
         }
         return members;

@@ -8,7 +8,7 @@ import io.quorummq.rest.action.Params;
 import io.quorummq.rest.action.Reply;
 import java.util.concurrent.CompletionStage;
 
-/** Makes a queue with the attributes that the caller gives, and CMQ's defaults for the others. */
+/** Creates a queue with the given attributes, and CMQ's defaults for the others. */
 public final class CreateQueue implements Action {
     @Override
     public CompletionStage<Reply> perform(Queues queues, Params params, Caller caller) {

@@ -16,7 +16,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** CMQ's dead-letter policy: a text that holds a JSON object, in requests and in answers. */
+/**
+ * Parses and formats CMQ's dead-letter policy, which is a string containing a JSON object in both requests and
+ * responses.
+ */
 final class DeadLetterParams {
     static final String QUEUE = "deadLetterQueue";
     static final String POLICY = "policy";
@@ -30,7 +33,7 @@ final class DeadLetterParams {
 
     private DeadLetterParams() {}
 
-    /** The policy that this text spells; 4000/10710 for anything but one JSON object. */
+    /** Parses a policy. Fails with 4000/10710 unless the text is exactly one JSON object. */
     static DeadLetterPolicy parse(String text) {
         try (var json = JSON.createParser(text)) {
             if (json.nextToken() != JsonToken.START_OBJECT) {
@@ -52,7 +55,7 @@ final class DeadLetterParams {
         }
     }
 
-    /** The policy of these members: texts as strings, whole numbers as longs. */
+    /** Creates a policy from its members, whose values are strings or longs. */
     static DeadLetterPolicy policy(Map<String, Object> members) {
         if (!(members.get(QUEUE) instanceof String queue) || queue.isEmpty()) {
             throw CmqError.DEAD_LETTER_LACKS_QUEUE.because(QUEUE, members.getOrDefault(QUEUE, "missing"));
@@ -69,7 +72,7 @@ final class DeadLetterParams {
                 : new DeadLetterPolicy.ByAge(target, Duration.ofSeconds(number(members, AGE)));
     }
 
-    /** The policy as CMQ answers it: with the id of the dead-letter queue. */
+    /** Formats a policy as CMQ reports it, with the ID of the dead-letter queue. */
     static String toJson(DeadLetterPolicy policy, String targetId) {
         var text = new StringWriter();
         try (var json = JSON.createGenerator(text)) {
@@ -89,7 +92,10 @@ final class DeadLetterParams {
         return text.toString();
     }
 
-    /** What an array, an object, null or a fraction is, no member of a policy can be. */
+    /**
+     * Returns the current JSON value. An array, an object, null or a fraction yields a value that is invalid for every
+     * member of a policy.
+     */
     private static Object value(JsonParser json) throws IOException {
         return switch (json.currentToken()) {
             case VALUE_STRING -> json.getText();

@@ -14,9 +14,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Tells a queue's attributes, and how many of its messages are in which state. */
+/** Returns a queue's attributes and the number of its messages in each state. */
 public final class GetQueueAttributes implements Action {
-    /** CMQ's quotas, answered where the queue has none: they bind nobody. */
+    /** CMQ's default quotas, which are reported if the queue has none but are not enforced. */
     private static final int BYTES_PER_SECOND = 52_428_800;
 
     private static final int REQUESTS_PER_SECOND = 5000;
@@ -29,11 +29,11 @@ public final class GetQueueAttributes implements Action {
         members.put("activeMsgNum", counts.active());
         members.put("inactiveMsgNum", counts.leased());
         members.put("delayMsgNum", counts.delayed());
-        // The documents and the SDKs spell this one in two ways.
+        // CMQ's documentation and its SDKs spell this member in two ways.
         members.put("rewindMsgNum", counts.rewindable());
         members.put("rewindmsgNum", counts.rewindable());
         members.put("minMsgTime", counts.oldest().map(Instant::getEpochSecond).orElse(0L));
-        // CMQ has no such member; the published SDKs pass over what they do not know.
+        // CMQ has no such member, but the published SDKs ignore unknown ones.
         members.put(
                 "nextDelayedTime",
                 counts.nextDelayed().map(Instant::getEpochSecond).orElse(0L));

@@ -11,7 +11,7 @@ import io.quorummq.rest.action.Reply;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Lists the queues whose dead letters go to one queue, a page at a time. */
+/** Lists the queues that use a given queue as their dead-letter queue, one page at a time. */
 public final class ListDeadLetterSourceQueues implements Action {
     @Override
     public CompletionStage<Reply> perform(Queues queues, Params params, Caller caller) {

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Lists the queues whose name holds the search word, a page at a time. */
+/** Lists the queues whose names contain the search word, one page at a time. */
 public final class ListQueue implements Action {
     @Override
     public CompletionStage<Reply> perform(Queues queues, Params params, Caller caller) {
@@ -32,7 +32,7 @@ public final class ListQueue implements Action {
         return CmqError.LIST_QUEUE_FAILED;
     }
 
-    /** How every list of queues names one. */
+    /** Returns the members that identify a queue in every list of queues. */
     static Map<String, Object> members(QueueRecord queue) {
         var members = new LinkedHashMap<String, Object>();
         members.put("queueId", queue.id());

@@ -8,7 +8,10 @@ import io.quorummq.rest.action.Params;
 import io.quorummq.rest.action.Reply;
 import java.util.concurrent.CompletionStage;
 
-/** Answers or refuses as SetQueueAttributes would, changes nothing, and tells how many messages would leave at once. */
+/**
+ * Validates and responds like SetQueueAttributes without changing anything, and also reports how many messages would be
+ * removed immediately.
+ */
 public final class PreviewQueueAttributes implements Action {
     @Override
     public CompletionStage<Reply> perform(Queues queues, Params params, Caller caller) {

@@ -10,11 +10,15 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Tells where a queue is served: at the advertised addresses, else where the caller reached us. */
+/** Returns the endpoints that serve a queue: the advertised addresses, or else the host that the caller used. */
 public final class QueryQueueRoute implements QueueAction {
     private final List<String> advertisedAddresses;
 
-    /** @param advertisedAddresses empty: the Host of each request */
+    /**
+     * Creates the action.
+     *
+     * @param advertisedAddresses the endpoints to return; if empty, the Host of each request is returned
+     */
     public QueryQueueRoute(List<String> advertisedAddresses) {
         this.advertisedAddresses = advertisedAddresses;
     }

@@ -11,7 +11,10 @@ import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.concurrent.CompletionStage;
 
-/** Has the messages come again that were produced since a time; {@code dryRun=1}, which CMQ does not have, only tells what that would be. */
+/**
+ * Replays the messages produced since a given time. With {@code dryRun=1}, which CMQ does not have, it only previews
+ * the rewind.
+ */
 public final class RewindQueue implements Action {
     @Override
     public CompletionStage<Reply> perform(Queues queues, Params params, Caller caller) {

@@ -9,7 +9,7 @@ import io.quorummq.rest.action.Params;
 import io.quorummq.rest.action.Reply;
 import java.util.concurrent.CompletionStage;
 
-/** Changes the attributes that the caller gives, and leaves all others, limits that nobody set included. */
+/** Changes the given attributes and keeps all others, including limits that have not been set. */
 public final class SetQueueAttributes implements Action {
     @Override
     public CompletionStage<Reply> perform(Queues queues, Params params, Caller caller) {

@@ -8,7 +8,7 @@ import io.quorummq.rest.action.Params;
 import io.quorummq.rest.action.Reply;
 import java.util.concurrent.CompletionStage;
 
-/** Ends dead-lettering of the source queue that the caller names. */
+/** Removes the dead-letter policy from the source queue named in the request. */
 public final class UnbindDeadLetterQueue implements Action {
     @Override
     public CompletionStage<Reply> perform(Queues queues, Params params, Caller caller) {

@@ -10,7 +10,7 @@ import io.quorummq.rest.action.Reply;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 
-/** Takes all tags from a subscription, which gets every message from then on; binding keys stay. */
+/** Removes all filter tags from a subscription, which then receives every message. Binding keys are not affected. */
 public final class ClearSubscriptionFilterTags implements Action {
     @Override
     public CompletionStage<Reply> perform(Queues queues, Params params, Caller caller) {

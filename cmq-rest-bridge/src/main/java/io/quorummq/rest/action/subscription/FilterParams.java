@@ -10,13 +10,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Which messages a subscription gets, as parameters of a request and as members of an answer. */
+/** Converts a subscription's message filter from request parameters and to response fields. */
 public final class FilterParams {
     private static final int TAGS_MAX = 5;
 
     private FilterParams() {}
 
-    /** The filter that the caller gave, if any: tags or binding keys, not both. */
+    /**
+     * Returns the filter given in the request, if any. A request may have filter tags or binding keys, but not both.
+     */
     public static Optional<SubscriptionFilter> filter(Params params) {
         var tags = params.texts("filterTag");
         var keys = params.texts("bindingKey");
@@ -37,7 +39,7 @@ public final class FilterParams {
         var tags = filter instanceof SubscriptionFilter.ByTags byTags
                 ? byTags.tags().values()
                 : List.<String>of();
-        // The documents' tables and samples spell this one in two ways.
+        // The tables and the samples in CMQ's documentation spell this field differently, so both are returned.
         members.put("filterTag", tags);
         members.put("filterTags", tags);
         members.put(

@@ -10,7 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Tells where a subscription sends what, and how many messages it has not pushed yet. */
+/** Returns a subscription's target, its filter and the number of messages that it has not pushed yet. */
 public final class GetSubscriptionAttributes implements Action {
     @Override
     public CompletionStage<Reply> perform(Queues queues, Params params, Caller caller) {

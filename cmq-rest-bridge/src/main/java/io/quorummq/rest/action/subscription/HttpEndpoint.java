@@ -6,14 +6,20 @@ import io.quorummq.rest.push.PushUrl;
 import java.net.URI;
 import java.net.URISyntaxException;
 
-/** What the form of an HTTP endpoint must be; whether it may be called is decided when it is called. */
+/**
+ * Validates the syntax of a subscription's HTTP endpoint. Whether the endpoint may be called is checked at delivery
+ * time.
+ */
 final class HttpEndpoint {
     private static final int LENGTH_MAX = 500;
     private static final String ALLOWED = "http://host:port/path or https://host:port/path";
 
     private HttpEndpoint() {}
 
-    /** Refuses blanks (4510/10570), what is too long or no HTTP address (4000/10500), and an address without a host, or with a password (4000/10630). */
+    /**
+     * Parses an endpoint URL. Rejects whitespace (4510/10570), a URL that is too long or is not an HTTP URL
+     * (4000/10500), and a URL without a host or with a password (4000/10630).
+     */
     static URI parse(String endpoint) {
         if (endpoint.codePoints().anyMatch(c -> Character.isWhitespace(c) || Character.isSpaceChar(c))) {
             throw CmqError.ENDPOINT_HAS_BLANKS.because("endpoint", endpoint);
@@ -35,7 +41,7 @@ final class HttpEndpoint {
             PushUrl.of(uri);
             return uri;
         } catch (URISyntaxException malformed) {
-            // the parser's words would say less than an example
+            // An example of a valid URL is more helpful than the parser's message.
             throw CmqError.ILLEGAL_ENDPOINT.because("endpoint", endpoint, ALLOWED);
         } catch (IllegalArgumentException unusable) {
             throw CmqError.ILLEGAL_ENDPOINT.because("endpoint", endpoint, String.valueOf(unusable.getMessage()));

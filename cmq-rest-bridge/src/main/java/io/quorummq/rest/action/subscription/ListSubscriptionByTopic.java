@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Lists the subscriptions to a topic whose name holds the search word, a page at a time. */
+/** Lists, with pagination, the subscriptions of a topic whose names contain the search word. */
 public final class ListSubscriptionByTopic implements Action {
     @Override
     public CompletionStage<Reply> perform(Queues queues, Params params, Caller caller) {

@@ -8,7 +8,10 @@ import io.quorummq.rest.action.Params;
 import io.quorummq.rest.action.Reply;
 import java.util.concurrent.CompletionStage;
 
-/** Changes what is given of a subscription and leaves the rest; its protocol is fixed. */
+/**
+ * Updates the subscription attributes given in the request and leaves the others unchanged. The protocol cannot be
+ * changed.
+ */
 public final class SetSubscriptionAttributes implements Action {
     @Override
     public CompletionStage<Reply> perform(Queues queues, Params params, Caller caller) {

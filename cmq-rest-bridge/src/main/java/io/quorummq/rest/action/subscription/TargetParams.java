@@ -14,19 +14,22 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/** Where a subscription's messages go, as parameters of a request and as members of an answer. */
+/** Converts a subscription's delivery target from request parameters and to response fields. */
 public final class TargetParams {
     private static final String HTTP = "http";
     private static final String QUEUE = "queue";
 
-    /** Takes away what CMQ does not know, and so has no way to take away either. */
+    /**
+     * The value that clears a QuorumMQ-specific attribute. CMQ lacks these attributes and therefore has no syntax for
+     * clearing them.
+     */
     private static final String NONE = "none";
 
     private static final int KEY_LENGTH_MAX = 256;
 
     private TargetParams() {}
 
-    /** The target of a new subscription, with CMQ's defaults for what the caller did not give. */
+    /** Returns the target of a new subscription, using CMQ's defaults for omitted parameters. */
     public static Target target(Params params) {
         var protocol = params.required("protocol");
         var endpoint = params.required("endpoint");
@@ -45,7 +48,7 @@ public final class TargetParams {
         };
     }
 
-    /** The target with what the caller gave in place of what it has. */
+    /** Returns a copy of the target with the attributes given in the request applied. */
     static Target changed(Target target, Params params) {
         var protocol = params.text("protocol").filter(given -> !given.equalsIgnoreCase(protocol(target)));
         if (protocol.isPresent()) {
@@ -91,7 +94,10 @@ public final class TargetParams {
         return given == 1;
     }
 
-    /** The SDKs send the format JSON where the caller chose none: it is passed over, and the queue gets the body alone. */
+    /**
+     * Applies the request to a queue target. The SDKs send the format JSON when the caller chose none, so that value is
+     * ignored and the queue receives only the message body.
+     */
     private static Target changed(
             Target.OfQueue queue, Optional<RetryPolicy> retries, Optional<ContentFormat> format, Params params) {
         if (format.filter(given -> given != ContentFormat.JSON && given != ContentFormat.SIMPLIFIED)
@@ -108,12 +114,15 @@ public final class TargetParams {
                 retries.orElse(queue.retries()));
     }
 
-    /** What CMQ calls the kind of target. */
+    /** Returns CMQ's protocol name for the type of the target. */
     static String protocol(Target target) {
         return target instanceof Target.OfHttp ? HTTP : QUEUE;
     }
 
-    /** The key that requests are signed with is not told, only that there is one. */
+    /**
+     * Adds the target's attributes to the response. The signature key is never returned; the response only shows
+     * whether one is set.
+     */
     static void add(Target target, Map<String, Object> members) {
         members.put("protocol", protocol(target));
         members.put("endpoint", target.endpoint());
@@ -142,10 +151,13 @@ public final class TargetParams {
         return params.text(name).filter(NONE::equalsIgnoreCase).isPresent();
     }
 
-    /** Setting the current key again, as every import of definitions does, must not change the signatures. */
+    /**
+     * Validates and returns the signature key. Setting the current key again, as every import of definitions does, must
+     * not change the signatures.
+     */
     private static SignatureKey signatureKey(String key, Target.OfHttp current) {
         if (key.length() > KEY_LENGTH_MAX || key.chars().anyMatch(c -> c <= ' ' || c > '~')) {
-            // without the key: refusals are logged
+            // Omit the key from the error, because errors are logged.
             throw CmqError.OUT_OF_RANGE.because(
                     "signatureKey",
                     key.length() + " characters",

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** The CMQ actions on subscriptions, one class each. */
+/** The CMQ actions on subscriptions, with one class per action. */
 @NullMarked
 package io.quorummq.rest.action.subscription;
 

@@ -10,7 +10,7 @@ import io.quorummq.rest.action.Reply;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
-/** Makes a tenant, with the limits that the caller gives. */
+/** Creates a tenant with the limits given in the request. */
 public final class CreateTenant implements Action {
     @Override
     public CompletionStage<Reply> perform(Queues queues, Params params, Caller caller) {

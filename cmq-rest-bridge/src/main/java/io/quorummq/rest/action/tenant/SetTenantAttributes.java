@@ -8,7 +8,7 @@ import io.quorummq.rest.action.Params;
 import io.quorummq.rest.action.Reply;
 import java.util.concurrent.CompletionStage;
 
-/** Changes the limits that the caller gives; what the tenant has beyond them stays. */
+/** Updates the tenant limits given in the request. Existing resources that exceed the new limits are kept. */
 public final class SetTenantAttributes implements Action {
     @Override
     public CompletionStage<Reply> perform(Queues queues, Params params, Caller caller) {

@@ -7,7 +7,7 @@ import io.quorummq.rest.action.Params;
 import java.util.EnumMap;
 import java.util.Map;
 
-/** A tenant and its limits as parameters of a request. */
+/** Reads a tenant's name and limits from request parameters. */
 final class TenantParams {
     private TenantParams() {}
 
@@ -15,7 +15,7 @@ final class TenantParams {
         return new TenantName(params.required("tenantName"));
     }
 
-    /** Those that were given; {@code none} takes one away. */
+    /** Returns the limits given in the request. The value {@code none} removes a limit. */
     static Map<Quota, Long> limits(Params params) {
         var limits = new EnumMap<Quota, Long>(Quota.class);
         for (var quota : Quota.values()) {

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** The actions on tenants, which CMQ does not have. */
+/** The actions on tenants. They are QuorumMQ extensions to the CMQ API. */
 @NullMarked
 package io.quorummq.rest.action.tenant;
 

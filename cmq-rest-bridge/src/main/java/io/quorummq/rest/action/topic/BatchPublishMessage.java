@@ -11,7 +11,7 @@ import io.quorummq.rest.action.Reply;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
-/** Publishes up to 16 messages with the same tags and routing key, all or none. */
+/** Atomically publishes up to 16 messages that share the same tags and routing key. */
 public final class BatchPublishMessage implements Action {
     @Override
     public CompletionStage<Reply> perform(Queues queues, Params params, Caller caller) {

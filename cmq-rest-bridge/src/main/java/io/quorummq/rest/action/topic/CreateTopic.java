@@ -10,7 +10,7 @@ import io.quorummq.rest.action.Params;
 import io.quorummq.rest.action.Reply;
 import java.util.concurrent.CompletionStage;
 
-/** Creates a topic, whose subscriptions filter by tags or by routing keys. */
+/** Creates a topic whose subscriptions filter either by tags or by routing keys. */
 public final class CreateTopic implements Action {
     @Override
     public CompletionStage<Reply> perform(Queues queues, Params params, Caller caller) {

@@ -8,7 +8,7 @@ import io.quorummq.rest.action.Params;
 import io.quorummq.rest.action.Reply;
 import java.util.concurrent.CompletionStage;
 
-/** Deletes a topic that nobody subscribes to. */
+/** Deletes a topic, provided that it has no subscriptions. */
 public final class DeleteTopic implements Action {
     @Override
     public CompletionStage<Reply> perform(Queues queues, Params params, Caller caller) {

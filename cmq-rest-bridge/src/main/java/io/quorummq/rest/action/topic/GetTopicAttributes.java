@@ -11,9 +11,12 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Tells a topic's attributes, and how many of its messages a subscriber has not taken yet. */
+/** Returns a topic's attributes and the number of its messages that subscribers have not consumed yet. */
 public final class GetTopicAttributes implements Action {
-    /** CMQ's fixed figures: how long it tries to push a message, and a quota, which binds nobody here. */
+    /**
+     * Fixed values that CMQ reports: how long it tries to push a message, and a request quota, which QuorumMQ does not
+     * enforce.
+     */
     private static final int RETENTION_SECONDS = 86_400;
 
     private static final int REQUESTS_PER_SECOND = 5000;

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Lists the topics whose name holds the search word, a page at a time. */
+/** Lists, with pagination, the topics whose names contain the search word. */
 public final class ListTopic implements Action {
     @Override
     public CompletionStage<Reply> perform(Queues queues, Params params, Caller caller) {

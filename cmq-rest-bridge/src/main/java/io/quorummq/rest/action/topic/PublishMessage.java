@@ -11,7 +11,7 @@ import io.quorummq.rest.action.Reply;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** Gives one message to every subscription that it matches, and answers once all copies are durable. */
+/** Publishes one message to every matching subscription and responds once all copies are durable. */
 public final class PublishMessage implements Action {
     @Override
     public CompletionStage<Reply> perform(Queues queues, Params params, Caller caller) {

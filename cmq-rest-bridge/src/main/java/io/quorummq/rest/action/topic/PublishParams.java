@@ -11,14 +11,17 @@ import io.quorummq.rest.action.Params;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** What messages are published with, as parameters of a request. */
+/** Reads the request parameters that the publish actions share, and publishes the messages. */
 final class PublishParams {
-    /** What sends to a queue know and a topic cannot keep: whoever gives it would be let down in silence. */
+    /**
+     * Parameters that queues support but topics do not. They are rejected because ignoring them silently would mislead
+     * the caller.
+     */
     private static final List<String> OF_QUEUES = List.of("deduplicationId", "delaySeconds");
 
     private PublishParams() {}
 
-    /** Publishes these bodies with the tags and the routing key that the caller gave for all of them. */
+    /** Publishes the bodies with the tags and the routing key from the request, which apply to all of them. */
     static CompletionStage<List<MessageId>> publish(Queues queues, Params params, List<String> bodies) {
         for (var name : OF_QUEUES) {
             if (params.text(name).filter(value -> !value.equals("0")).isPresent()) {

@@ -10,11 +10,18 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Tells where a topic is served: at the advertised addresses, else where the caller reached us. */
+/**
+ * Returns the endpoints that serve a topic: the advertised addresses if configured, or otherwise the host that the
+ * caller connected to.
+ */
 public final class QueryTopicRoute implements Action {
     private final List<String> advertisedAddresses;
 
-    /** @param advertisedAddresses empty: the Host of each request */
+    /**
+     * Creates the action.
+     *
+     * @param advertisedAddresses the endpoints to return; if empty, the Host header of each request is returned
+     */
     public QueryTopicRoute(List<String> advertisedAddresses) {
         this.advertisedAddresses = advertisedAddresses;
     }

@@ -8,7 +8,7 @@ import io.quorummq.rest.action.Params;
 import io.quorummq.rest.action.Reply;
 import java.util.concurrent.CompletionStage;
 
-/** Changes the greatest message that a topic takes, and whether it has a trace; all else of it is fixed. */
+/** Updates a topic's maximum message size and whether tracing is enabled. The other attributes cannot be changed. */
 public final class SetTopicAttributes implements Action {
     @Override
     public CompletionStage<Reply> perform(Queues queues, Params params, Caller caller) {

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** The CMQ actions on topics, publishing included, one class each. */
+/** The CMQ actions on topics, including publishing, with one class per action. */
 @NullMarked
 package io.quorummq.rest.action.topic;
 

@@ -10,7 +10,7 @@ import io.quorummq.rest.action.Params;
 import io.quorummq.rest.action.Reply;
 import java.util.concurrent.CompletionStage;
 
-/** Creates a queue with the defaults of a version of API 3.0. */
+/** Creates a queue, using the defaults of the given version of API 3.0. */
 record CreateCmqQueue(Version version) implements Action {
     @Override
     public CompletionStage<Reply> perform(Queues queues, Params params, Caller caller) {

@@ -17,7 +17,10 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Tells what became of a message: each event of QueryMessageTrace as a stage, with its members as a text of JSON. */
+/**
+ * Returns the trace of a message. Each event from {@code QueryMessageTrace} becomes a stage whose data is the event's
+ * fields as a JSON string.
+ */
 final class DescribeMqMsgTrace implements Action {
     private static final int EVENTS_MAX = 1000;
 
@@ -40,7 +43,10 @@ final class DescribeMqMsgTrace implements Action {
                 .thenApply(stages -> Reply.of(Map.of("Result", stages, "ShowTopicName", name)));
     }
 
-    /** API 3.0 has no cursor, so the search goes on here. */
+    /**
+     * Collects the events from successive result pages, because API 3.0 has no cursor with which the caller could do
+     * so.
+     */
     private static CompletionStage<List<Object>> search(
             Queues queues, Caller caller, Map<String, String> query, List<Object> found) {
         return new QueryMessageTrace()

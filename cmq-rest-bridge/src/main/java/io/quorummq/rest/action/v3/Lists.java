@@ -14,7 +14,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** The lists of API 3.0, a page at a time. */
+/** Builds the paginated list responses of API 3.0. */
 record Lists(Models models, Params params) {
     private static final int FILTERS_MAX = 10;
 
@@ -42,7 +42,7 @@ record Lists(Models models, Params params) {
                 Models::source);
     }
 
-    /** Of a topic, or those that fill a queue. */
+    /** Lists the subscriptions of a topic, or the subscriptions that deliver to a queue. */
     Reply subscriptions() {
         var topics = models.queues().topics();
         var isOfQueue = params.oneOf("queryType", "topic", "queue").equals("queue");
@@ -65,7 +65,10 @@ record Lists(Models models, Params params) {
                 query("subscriptionName").of(all, one -> one.name().value()), "SubscriptionSet", models::subscription);
     }
 
-    /** The older version means the whole name where the newer one means a part of it. */
+    /**
+     * Lists queues or topics by name. The older API version matches the name parameter exactly, whereas the newer one
+     * matches a substring.
+     */
     private Reply named(
             String parameter, Stream<String> names, String list, Function<String, Map<String, Object>> model) {
         var exact = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
@@ -76,7 +79,10 @@ record Lists(Models models, Params params) {
         return reply(query(parameter).of(all, Function.identity()), list, model);
     }
 
-    /** Nothing has tags here, so a filter by anything but the name finds nothing. */
+    /**
+     * Returns a predicate on names for the request's filters. QuorumMQ has no resource tags, so a filter on anything
+     * other than the name matches nothing.
+     */
     private Predicate<String> filters(String parameter) {
         Predicate<String> all = name -> params.text("tagKey").isEmpty();
         for (var i = 0; params.text("filters." + i + ".Name").isPresent(); i++) {

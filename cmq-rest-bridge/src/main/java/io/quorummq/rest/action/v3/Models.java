@@ -19,11 +19,11 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.OptionalInt;
 
-/** Queues, topics and subscriptions as API 3.0 describes them. */
+/** Maps queues, topics and subscriptions to the response models of API 3.0. */
 record Models(Version version, Queues queues, Caller caller) {
     private static final int RUNNING = 1;
 
-    /** These members, with blanks between their names, as API 3.0 spells them. */
+    /** Returns the fields listed in the space-separated {@code names}, with their keys capitalized as in API 3.0. */
     static Map<String, Object> pick(Map<String, Object> members, String names) {
         var picked = new LinkedHashMap<String, Object>();
         for (var name : names.split(" ", -1)) {
@@ -106,7 +106,7 @@ record Models(Version version, Queues queues, Caller caller) {
                         subscription.name().value()),
                 "topicName subscriptionName subscriptionId msgCount bindingKey endpoint filterTags protocol"
                         + " notifyStrategy notifyContentFormat");
-        // the number of an account, which no credential has
+        // This field is a numeric account ID, which credentials do not have.
         model.put("TopicOwner", 0);
         return model;
     }
@@ -118,7 +118,11 @@ record Models(Version version, Queues queues, Caller caller) {
         return model;
     }
 
-    /** @param action answers at once, from memory */
+    /**
+     * Runs an API 2.0 action and returns the named fields of its reply, plus the timestamps.
+     *
+     * @param action an action that completes immediately, from memory
+     */
     private Map<String, Object> read(Action action, Map<String, String> parameters, String names) {
         var members = action.perform(queues, new Params(parameters), caller)
                 .toCompletableFuture()

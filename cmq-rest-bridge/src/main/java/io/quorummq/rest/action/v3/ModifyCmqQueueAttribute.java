@@ -9,7 +9,7 @@ import io.quorummq.rest.action.Params;
 import io.quorummq.rest.action.Reply;
 import java.util.concurrent.CompletionStage;
 
-/** Changes the attributes that the request names, and merges a partial dead-letter policy into the current one. */
+/** Updates the queue attributes given in the request, and merges a partial dead-letter policy into the current one. */
 record ModifyCmqQueueAttribute(Version version) implements Action {
     @Override
     public CompletionStage<Reply> perform(Queues queues, Params params, Caller caller) {

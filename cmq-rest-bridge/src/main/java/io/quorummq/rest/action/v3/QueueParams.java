@@ -11,7 +11,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Reads the attributes of a queue from a request of API 3.0, in which each member of the dead-letter policy is optional. */
+/** Reads queue attributes from an API 3.0 request, in which each field of the dead-letter policy is optional. */
 final class QueueParams {
     private static final String QUEUE = "deadLetterQueueName";
     private static final String POLICY = "policy";
@@ -20,7 +20,7 @@ final class QueueParams {
 
     private QueueParams() {}
 
-    /** The changes that the request makes to a queue with these attributes. */
+    /** Returns the changes that the request makes to a queue with the given attributes. */
     static AttributeChanges changes(Version version, Params params, QueueAttributes current) {
         var isPolicyGiven = Stream.of(QUEUE, POLICY, COUNT, AGE)
                 .anyMatch(name -> params.text(name).isPresent());

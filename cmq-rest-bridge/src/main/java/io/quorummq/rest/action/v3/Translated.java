@@ -15,10 +15,10 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
 /**
- * An action of API 2.0 under another name.
+ * Adapts an API 2.0 action so that it can be called under an API 3.0 name.
  *
- * @param renamed what API 2.0 calls the parameters that it calls otherwise
- * @param answered the member of its reply that is passed on; empty for none
+ * @param renamed maps API 3.0 parameter names to their API 2.0 names, where they differ
+ * @param answered the field of the action's reply to return, or an empty string for none
  */
 record Translated(String name, Action action, Map<String, String> renamed, String answered) implements Action {
     @Override

@@ -26,7 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/** The one list of the actions of API 3.0, by their names in both of its versions. */
+/** The registry of all API 3.0 actions, under their names in both versions of that API. */
 public final class V3Actions {
     private static final Map<String, String> RENAMED =
             Map.of("msgContent", "msgBody", "sourceQueueName", "queueName", "filterTags", "filterTag");
@@ -74,7 +74,7 @@ public final class V3Actions {
         return List.copyOf(all);
     }
 
-    /** The older version has the same name without "Cmq". */
+    /** Registers an action for both API versions. The older version uses the same name without "Cmq". */
     private void both(String name, Action action, String answered) {
         both(name, version -> action, answered);
     }

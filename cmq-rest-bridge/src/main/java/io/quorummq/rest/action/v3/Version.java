@@ -5,7 +5,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The two versions of API 3.0 that know CMQ. */
+/** The two versions of API 3.0 that include CMQ actions. */
 public enum Version {
     TDMQ("2020-02-17", 1000),
     CMQ("2019-03-04", 1);
@@ -18,12 +18,15 @@ public enum Version {
         this.unitsInASecond = unitsInASecond;
     }
 
-    /** By the header {@code X-TC-Version}. */
+    /** Returns the version for a value of the {@code X-TC-Version} header. */
     public static Optional<Version> of(String date) {
         return Stream.of(values()).filter(version -> version.date.equals(date)).findAny();
     }
 
-    /** What an action of this version is called here: API 2.0 has some of the same names. */
+    /**
+     * Returns the internal name of an action of this version. The name has a prefix because API 2.0 uses some of the
+     * same action names.
+     */
     public String qualify(String action) {
         return name().toLowerCase(Locale.ROOT) + ":" + action;
     }

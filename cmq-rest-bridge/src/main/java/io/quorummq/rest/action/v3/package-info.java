@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** The actions of API 3.0, made of those of API 2.0. Their parameters come flat and begin in lower case. */
+/**
+ * The actions of API 3.0, implemented on top of the API 2.0 actions. They receive flattened parameters whose names
+ * begin with a lowercase letter.
+ */
 @NullMarked
 package io.quorummq.rest.action.v3;
 

@@ -15,7 +15,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 
-/** Runs a script of calls through the typed methods of the SDK for API 3.0. Arguments: host and port, secretId, secretKey, script. */
+/**
+ * Runs a script of calls through the typed methods of the Tencent Cloud SDK for API 3.0. Arguments: host and port,
+ * secretId, secretKey, script.
+ */
 public final class CloudSdk {
     public static void main(String[] arguments) throws Exception {
         var credential = new Credential(arguments[1], arguments[2]);

@@ -3,8 +3,8 @@ import com.qcloud.cmq.Account;
 import com.qcloud.cmq.QueueMeta;
 
 /**
- * Creates a queue by the published SDK, publishes a text to it, and receives and deletes the answer from another. Arguments:
- * endpoint, secretId, secretKey, text, queue to write, queue to read.
+ * Uses the published CMQ SDK to create a queue, publish a text to it, and then receive and delete the reply from
+ * another queue. Arguments: endpoint, secretId, secretKey, text, queue to write, queue to read.
  */
 public final class SdkOverTls {
     private SdkOverTls() {}

@@ -31,7 +31,10 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/** Every call of the published TCP SDK. Arguments: endpoint, secretId, secretKey. Needs the topics tags and keys, and the queue halves. */
+/**
+ * Exercises every call of the published CMQ TCP SDK. Arguments: endpoint, secretId, secretKey. The topics "tags" and
+ * "keys" and the queue "halves" must exist.
+ */
 public final class TcpSdk {
     private static final BlockingQueue<Object> HEARD = new LinkedBlockingQueue<>();
     private static final TransactionProducer PRODUCER = new TransactionProducer();
@@ -77,10 +80,10 @@ public final class TcpSdk {
         same(List.of(id, text), List.of(got.getMessageId(), got.getData()));
         same(0, CONSUMER.deleteMsg("tcp", got.getReceiptHandle()).getReturnCode());
         same(10260, CONSUMER.deleteMsg("tcp", got.getReceiptHandle()).getReturnCode());
-        // the manager's own queues take a megabyte
+        // Use another queue, because queues created by the SDK's manager accept messages of one megabyte.
         same(10230, PRODUCER.send("halves", text + text).getReturnCode());
         same(0, PRODUCER.send("tcp", "later", 3600).getReturnCode());
-        // longer than the client stays silent without a heartbeat
+        // This waits longer than the client's heartbeat interval.
         same(10200, CONSUMER.receiveMsg("tcp", 4).getReturnCode());
         same(2, PRODUCER.batchSend("tcp", List.of("a", "b")).getMsgIdList().size());
         var partly = CONSUMER.batchDeleteMsg(
@@ -135,7 +138,7 @@ public final class TcpSdk {
         });
         TransactionProducer.setChecker("halves", message -> TransactionStatus.SUCCESS);
         PRODUCER.setFirstCheckInterval(600_000);
-        // the SDK asks these lists for null, which List.of refuses
+        // The SDK searches these lists for null, which List.of does not allow.
         PRODUCER.batchSendTransactionMessages(
                 "halves",
                 Arrays.asList("dropped", "kept"),

@@ -5,7 +5,7 @@ import javax.jms.DeliveryMode;
 import javax.jms.TextMessage;
 
 /**
- * A JMS 2.0 application as it was written before the namespace changed: answers each text of one queue in another, in a
+ * A JMS 2.0 application that uses the old javax namespace. It echoes each text message from one queue to another in a
  * local transaction. Arguments: client, URL, user, password, queue to read, queue to write, number of messages.
  */
 public final class JavaxEcho {

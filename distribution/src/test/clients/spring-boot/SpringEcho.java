@@ -15,8 +15,8 @@ import org.springframework.jms.connection.CachingConnectionFactory;
 import org.springframework.jms.core.JmsTemplate;
 
 /**
- * A Spring Boot application that answers each text of one queue in another. Without {@code quorummq.uri} Boot makes the
- * connection factory of its Artemis starter; with it ours is used.
+ * A Spring Boot application that echoes each text message from one queue to another. If {@code quorummq.uri} is set, it
+ * uses QuorumMQ's connection factory; otherwise Spring Boot creates the one from its Artemis starter.
  */
 @SpringBootApplication
 public class SpringEcho {
@@ -51,7 +51,7 @@ public class SpringEcho {
         open.countDown();
     }
 
-    /** As docs/clients.md says. */
+    /** Creates the connection factory as described in docs/clients.md. */
     @Bean
     @ConditionalOnProperty("quorummq.uri")
     static ConnectionFactory connectionFactory(

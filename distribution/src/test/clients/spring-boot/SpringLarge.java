@@ -5,7 +5,7 @@ import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.jms.core.JmsTemplate;
 
-/** A Spring Boot application that sends large messages and reads them again, as one does with a template. */
+/** A Spring Boot application that sends large messages and receives them again with a JMS template. */
 @EnableAutoConfiguration
 public class SpringLarge {
     private static final int[] LENGTHS = {200_000, 2_000_000, 7_900_000};

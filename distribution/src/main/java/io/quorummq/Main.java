@@ -42,26 +42,26 @@ import java.util.Map;
 import java.util.function.Supplier;
 import picocli.CommandLine;
 
-/** Where the program starts: lists all commands and hands the command line to the one it names. */
+/** The entry point of the program. It registers all commands and dispatches the command line to the selected one. */
 public final class Main {
     private static final InstantSource CLOCK = InstantSource.system();
     private static final SecureRandom RANDOM = new SecureRandom();
 
     private Main() {}
 
-    /** Runs one command and ends the process with its exit code. */
+    /** Runs one command and exits the process with its exit code. */
     public static void main(String[] args) {
         Logging.off();
         System.exit(execute(args));
     }
 
     static int execute(String... words) {
-        // picocli's own writer does not notice that a pipe has lost its reader
+        // The default writer of picocli does not detect a broken pipe.
         var out = new PrintWriter(System.out, true, Charset.defaultCharset());
         return QuorumMq.commandLine(List.of(words), commands()).setOut(out).execute(words);
     }
 
-    /** All commands. */
+    /** Returns a parser with all commands registered. */
     public static CommandLine commandLine() {
         return QuorumMq.commandLine(List.of(), commands());
     }

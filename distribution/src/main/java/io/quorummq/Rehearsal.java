@@ -25,7 +25,10 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/** Runs commands so that the launcher can archive the classes which they load. It answers them itself: a node would add all of its own. */
+/**
+ * Runs typical CLI commands so that the launcher can archive the classes that they load. The commands call stub
+ * servers, because a real node would add all of its own classes to the archive.
+ */
 public final class Rehearsal {
     private static final String HOST = "127.0.0.1";
     private static final List<String> COMMANDS = List.of(
@@ -51,7 +54,7 @@ public final class Rehearsal {
 
     private Rehearsal() {}
 
-    /** Leaves a home in the directory for temporary files, which the launcher deletes. */
+    /** Runs the commands. This leaves an instance directory in the temporary directory, which the launcher deletes. */
     public static void main(String[] args) throws IOException {
         Logging.off();
         var cluster = new UUID(0, 1);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** Where the program starts. */
+/** The entry points of the program. */
 @NullMarked
 package io.quorummq;
 

@@ -19,7 +19,7 @@ import java.util.Set;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Who may know whom in the whole product, as docs/architecture.md draws it. */
+/** Enforces the dependency rules of the whole product that docs/architecture.md describes. */
 final class ArchitectureTest {
     private static final String[] ARTEMIS_SERVER = {
         "org.apache.activemq.artemis.core.server..",
@@ -35,7 +35,7 @@ final class ArchitectureTest {
         "org.apache.activemq.artemis.protocol..",
         "org.apache.activemq.artemis.spi.."
     };
-    /** Calls that ask the machine for the time, for luck or for sleep behind a test's back. */
+    /** Methods that read the system time, generate random numbers or sleep in a way that tests cannot control. */
     private static final Map<String, Set<String>> UNINJECTED = Map.of(
             "java.time.Instant", Set.of("now"),
             "java.time.LocalDateTime", Set.of("now"),
@@ -84,7 +84,7 @@ final class ArchitectureTest {
                 .check(product);
     }
 
-    /** The running node, the tools that load and break it, and the command line in front of both. */
+    /** The three layers are the running node, the load and fault-injection tools, and the CLI on top of both. */
     @Test
     void aNodeKnowsNoToolAndNeitherKnowsTheCommandLine() {
         String[] node = {"io.quorummq.node..", "io.quorummq.admin..", "io.quorummq.cluster..", "io.quorummq.config.."};
@@ -146,7 +146,7 @@ final class ArchitectureTest {
         slices().matching("io.quorummq.(*)..").should().beFreeOfCycles().check(product);
     }
 
-    /** The engine is built of what lies below its package, and nothing there knows the engine. */
+    /** The engine is assembled from its subpackages, and none of them may depend on the engine package itself. */
     @Test
     void thePackagesOfTheEngineKnowDownwardOnly() {
         slices().matching("io.quorummq.core.artemis.(*)..")
@@ -162,7 +162,10 @@ final class ArchitectureTest {
                 .check(product);
     }
 
-    /** A fault knows what it breaks; neither knows the clients, nor they it. */
+    /**
+     * Faults depend on the cluster that they break. Neither depends on the clients, and the clients do not depend on
+     * them.
+     */
     @Test
     void theRigOfFaultsKnowsDownwardOnly() {
         noClasses()
@@ -181,7 +184,7 @@ final class ArchitectureTest {
         slices().matching("io.quorummq.torture.(*)..").should().beFreeOfCycles().check(product);
     }
 
-    /** A protocol reads requests and writes replies; on the way between they are data. */
+    /** A protocol parses requests and writes responses. In between, both are plain data. */
     @Test
     void requestsKnowNoProtocol() {
         noClasses()

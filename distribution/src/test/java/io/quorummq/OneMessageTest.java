@@ -9,7 +9,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** The page that leads a newcomer through the code leads somewhere. */
+/** Tests that the code walkthrough in docs/one-message.md refers only to files that exist. */
 final class OneMessageTest {
     private static final Path REPOSITORY = Path.of("..");
     private static final Pattern FILE = Pattern.compile("`([a-z-]+/[^`\\s]+\\.java)`");

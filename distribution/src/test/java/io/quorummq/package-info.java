@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** Where the program starts. */
+/** Tests for the program's entry point and overall structure. */
 @NullMarked
 package io.quorummq;
 

@@ -12,11 +12,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
 
-/** Asks before new attributes of a queue make messages leave it for their age. */
+/** Asks for confirmation before a change of queue attributes deletes or dead-letters messages because of their age. */
 final class AgeCheck {
     private static final Set<String> OF_AGE = Set.of("msgRetentionSeconds", "deadLetterPolicy", "maxTimeToLive");
 
-    /** CMQ's codes from here on say that the server could not, not that the caller was wrong. */
+    /** CMQ error codes from this value upward denote server errors rather than client errors. */
     private static final int FAILURES = 6000;
 
     private final Consent consent;
@@ -25,7 +25,10 @@ final class AgeCheck {
         this.consent = consent;
     }
 
-    /** Returns if the change may be made; a script, which nobody can answer for, is told what it costs. */
+    /**
+     * Returns normally if the change may proceed. Without a terminal to prompt on, it only prints how many messages are
+     * affected.
+     */
     void check(CmqClient client, String queue, Map<String, String> changes, PrintWriter err) {
         if (Collections.disjoint(changes.keySet(), OF_AGE)) {
             return;
@@ -42,7 +45,10 @@ final class AgeCheck {
         }
     }
 
-    /** Empty where the server refuses the change, as it will say itself, or is too old to know what it costs. */
+    /**
+     * Previews the change. Returns empty if the server rejects the change, which the actual request will report, or is
+     * too old to support previews.
+     */
     private static Optional<QueueDescription> preview(CmqClient client, String queue, Map<String, String> changes) {
         try {
             return Optional.of(client.previewQueueAttributes(queue, changes).join());

@@ -7,19 +7,23 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** Attributes and counts as a person reads them, one a line. */
+/** Prints attributes and counts in human-readable form, one per line. */
 final class AttributeText {
     private static final Set<String> TIMES = Set.of("createTime", "lastModifyTime", "nextDelayedTime");
 
     private AttributeText() {}
 
-    /** @param isNone whether the value of this name is a number that stands for none */
+    /**
+     * Prints the attributes.
+     *
+     * @param isNone tests whether the named attribute has a numeric value that means "none"
+     */
     static void print(PrintWriter out, Map<String, Object> members, Predicate<String> isNone) {
         members.forEach((name, value) ->
                 out.printf("%-20s %s%n", name, isNone.test(name) ? "none" : Terminal.printable(shown(name, value))));
     }
 
-    /** CMQ's times are seconds since 1970, which only programs can read. */
+    /** Converts timestamps to a readable form. CMQ reports them as seconds since the Unix epoch. */
     private static Object shown(String name, Object value) {
         if (name.endsWith("Millis") && value instanceof Number millis) {
             return millis.longValue() == 0 ? "none" : Instant.ofEpochMilli(millis.longValue());

@@ -10,15 +10,18 @@ import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 
 /**
- * Attributes that are given as NAME=VALUE. The HTTP API leaves alone what it does not know, for SDKs send more than is documented; a
- * person who misspells a name must hear of it.
+ * Parses attributes given as NAME=VALUE. The HTTP API ignores unknown parameters because SDKs send undocumented ones,
+ * so this class must report misspelled names to the user.
  *
- * @param of what has them, e.g. "a queue"
- * @param names what can be given once
- * @param lists what can be given several times: the HTTP API numbers them
+ * @param of the kind of object that has the attributes, such as "a queue"
+ * @param names the attributes that may be given once
+ * @param lists the attributes that may be repeated, which the HTTP API numbers
  */
 record AttributeWords(String of, List<String> names, List<String> lists) {
-    /** The values by CMQ's own spelling of their names; refuses what is no name in any letter case, and one that comes twice. */
+    /**
+     * Returns the values keyed by their canonical CMQ names. Names are matched case-insensitively; unknown and
+     * duplicate names are rejected.
+     */
     Map<String, String> parse(CommandLine command, List<String> words) {
         var values = new LinkedHashMap<String, String>();
         for (var word : words) {

@@ -12,7 +12,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code backup}: puts the messages of a running cluster aside, from any of its nodes, while it goes on. */
+/** The {@code backup} command, which writes an online backup of a running cluster from any of its nodes. */
 @Command(
         name = "backup",
         mixinStandardHelpOptions = true,
@@ -34,7 +34,7 @@ public final class BackupCommand implements Runnable {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
-    /** A command that asks through this connector. */
+    /** Creates the command, which reaches the cluster through the given connector. */
     public BackupCommand(ClusterConnector connector) {
         this.connector = connector;
     }

@@ -16,8 +16,9 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a newly started node tells the person who started it: where it is, how to log in, and a first request. Each address can be
- * pasted into a client. Services leave all this in the system's journal, so a key is told only once.
+ * Prints the startup banner: the node's endpoints, the login credential and a sample request. Each URL can be pasted
+ * into a client. A secret key is printed only when it is first created, because the output of a service ends up in the
+ * system journal.
  */
 final class Banner {
     private static final String PATH = "/v2/index.php";
@@ -34,7 +35,11 @@ final class Banner {
         this.random = random;
     }
 
-    /** @param made the credential that this start has given a new home */
+    /**
+     * Prints the banner.
+     *
+     * @param made the credential that this start created for a new instance, if any
+     */
     void print(PrintWriter out, @Nullable Credential made) {
         out.println("QuorumMQ " + Version.text() + ", home " + home.directory());
         for (var endpoint : node.cmqEndpoints()) {
@@ -65,7 +70,7 @@ final class Banner {
                                 + ShellWord.of(home.directory()) + "'"));
     }
 
-    /** Where clients connect, in one line. */
+    /** Returns the client endpoints as a single line. */
     String addresses() {
         var addresses = new ArrayList<String>();
         node.cmqEndpoints().forEach(endpoint -> addresses.add(ClientAddress.of(endpoint)));
@@ -74,7 +79,7 @@ final class Banner {
     }
 
     private void printCredential(PrintWriter out, Credential credential, @Nullable Credential made) {
-        // the signed request is a secret too, for two hours
+        // The signed sample request is also a secret for the two hours in which it is valid.
         if ("false".equals(System.getProperty("quorummq.banner.secrets"))) {
             out.println("  credential in " + home.credentials());
             return;
@@ -89,7 +94,10 @@ final class Banner {
         }
     }
 
-    /** A request that changes nothing and works at any time, signed for the host and port that curl will send. */
+    /**
+     * Returns a read-only request that works in any state of the broker, signed for the host and port that curl will
+     * send.
+     */
     private String signedListQueue(URI endpoint, Credential credential) {
         var address = URI.create(ClientAddress.of(endpoint));
         var parameters = new TreeMap<String, String>();

@@ -10,12 +10,12 @@ import picocli.CommandLine;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code queue browse}: which messages are shown, and how much of each. */
+/** The options of {@code queue browse}, which select the messages to show and how much of each body to print. */
 final class BrowseOptions {
     private static final int PAGE_MAX = 100;
     private static final int OFFSET_MAX = 10_000;
 
-    /** Of all bodies in one answer. */
+    /** The limit on the combined length of all bodies in one response. */
     private static final int PAGE_CHARACTERS_MAX = 1 << 20;
 
     @Mixin
@@ -64,7 +64,7 @@ final class BrowseOptions {
         }
     }
 
-    /** Adds page after page; whether there may be more. */
+    /** Fetches the messages page by page and returns whether there may be more. */
     private boolean read(CmqClient client, String queue, List<Row> messages) {
         var parameters = selection.of(queue);
         parameters.put("state", isDelayed ? "delayed" : "visible");

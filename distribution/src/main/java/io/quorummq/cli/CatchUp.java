@@ -12,7 +12,7 @@ import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 
-/** Waits until an admitted node has what the others have and votes, and tells how far it is. */
+/** Waits until an admitted node has caught up and become a voting member, and prints its progress. */
 final class CatchUp {
     private static final Duration PAUSE = Duration.ofSeconds(1);
     private static final Duration ANSWER_MAX = Duration.ofSeconds(10);
@@ -29,7 +29,7 @@ final class CatchUp {
         this.out = out;
     }
 
-    /** Whether it came so far within this time. */
+    /** Returns whether the node caught up within the time limit. */
     boolean await(Admitted admitted, Duration limit) throws InterruptedException {
         var begun = nanoTime.getAsLong();
         var told = "";
@@ -51,13 +51,13 @@ final class CatchUp {
         }
     }
 
-    /** Empty when there is nothing more to wait for. */
+    /** Returns a progress description, or an empty string once the node has caught up. */
     private String progress(Admitted admitted) {
         ClusterStatus status;
         try {
             status = client.call(ClusterRequest.of(ClusterRequest.STATUS), ANSWER_MAX, ClusterStatus::parse);
         } catch (ClusterException e) {
-            // the leader may be changing just now
+            // A leader change may be in progress.
             return "status unavailable: " + e.getMessage();
         }
         var replicas = status.replicas(admitted.node())

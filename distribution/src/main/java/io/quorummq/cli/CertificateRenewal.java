@@ -14,7 +14,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 
-/** Gives every node of a cluster a new certificate, one after the other; those of before are good until they end. */
+/**
+ * Issues a new certificate to every node of a cluster, one node at a time. The old certificates remain valid until they
+ * expire.
+ */
 final class CertificateRenewal {
     private static final Duration ANSWER_MAX = Duration.ofSeconds(15);
 
@@ -26,7 +29,10 @@ final class CertificateRenewal {
         this.cluster = cluster;
     }
 
-    /** Whether all running nodes have theirs; says of each how it went. */
+    /**
+     * Renews the certificates of the running nodes, prints the outcome for each node, and returns whether all
+     * succeeded.
+     */
     boolean overTheNetwork(ClusterClient client, PrintWriter out, PrintWriter err) {
         var isDone = true;
         for (var label : cluster.nodes().keySet()) {
@@ -52,7 +58,7 @@ final class CertificateRenewal {
         return client.call(signed, ANSWER_MAX, CertificateAnswer::parse);
     }
 
-    /** Writes them into a directory for each node, to be copied to where it is. */
+    /** Writes the new TLS files to one directory per node, from which the operator copies them to that node. */
     void into(Path directory, PrintWriter out) {
         cluster.nodes().forEach((label, address) -> {
             var own = directory.resolve(label);

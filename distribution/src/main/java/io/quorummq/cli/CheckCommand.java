@@ -20,7 +20,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Reads the configuration of a home, or of an instance of Artemis that is to become one. */
+/**
+ * The {@code check} command, which validates the configuration of a QuorumMQ instance or of an Artemis instance that is
+ * to be migrated.
+ */
 @Command(
         name = "check",
         description = "Validate the configuration as 'run' does and report every error with its line number, without"
@@ -69,7 +72,7 @@ public final class CheckCommand implements Callable<Integer> {
         return count == 0 ? 0 : Errors.USAGE;
     }
 
-    /** Why the options cannot be used with this home, if they cannot. */
+    /** Applies the command-line overrides and returns an error message if they are invalid for this instance. */
     private Optional<String> overridden(Home home) {
         try {
             new Overrides(portOptions.ports(), System.getenv(), properties)

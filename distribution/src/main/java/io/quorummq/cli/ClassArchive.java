@@ -16,8 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The class-data archive, with which a start costs half. The launcher makes it where it is missing, in a process of its own; a node
- * only asks for it, when it has been ready for long enough to have done its own work.
+ * Triggers the creation of the class-data archive, which halves startup time. The launcher script builds a missing
+ * archive in a separate process. A node requests this only after it has been ready long enough to finish its own
+ * startup work.
  */
 final class ClassArchive {
     private static final Logger LOG = LoggerFactory.getLogger(ClassArchive.class);
@@ -31,16 +32,17 @@ final class ClassArchive {
         this.home = home;
     }
 
-    /** Does not wait, and harms nobody if it cannot be made. */
+    /** Schedules the build in the background. A failure to build the archive is harmless. */
     void makeLater() {
         ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(new DaemonThreads("class-archive"));
-        // that of commands takes few seconds, and is wanted as soon as there is a node to call
+        // The archive for CLI commands takes only a few seconds to build and is useful as soon as there is a node to
+        // call.
         Unattended.after(timer, Duration.ZERO, () -> make(true));
         Unattended.after(timer, REST, () -> make(false));
         timer.shutdown();
     }
 
-    /** The launcher, which does nothing where there is one. */
+    /** Returns the launcher invocation that builds the archive. It does nothing if the archive already exists. */
     ProcessBuilder maker(boolean isClientAlone) {
         var launcher = installation.directory().resolve("bin").resolve("quorummq");
         var maker = new ProcessBuilder(new ArrayList<>(List.of(launcher.toString(), "class-archive")));

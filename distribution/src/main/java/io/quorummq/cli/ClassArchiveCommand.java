@@ -8,7 +8,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code class-archive} with options; without any the launcher does it before there is a Java process. */
+/**
+ * The {@code class-archive} command when it is given options. Without options, the launcher script handles it before
+ * any JVM starts.
+ */
 @Command(
         name = "class-archive",
         mixinStandardHelpOptions = true,

@@ -10,9 +10,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.apache.logging.log4j.LogManager;
 
-/** Makes SIGTERM and Ctrl-C end the process with the exit code of success, whatever its node is doing: serving, or waiting for others to start. */
+/**
+ * Makes SIGTERM and Ctrl-C shut down the node and exit with code 0, whether the node is serving or still waiting for
+ * other nodes to start.
+ */
 final class CleanStop {
-    /** A start that takes longer is left as it is: what it has on the disk is as good as after a power cut. */
+    /**
+     * How long to wait for a start in progress. A slower start is abandoned, which leaves the files as recoverable as
+     * after a power failure.
+     */
     private static final int START_SECONDS_MAX = 2;
 
     private final PrintWriter out;
@@ -24,17 +30,20 @@ final class CleanStop {
         this.out = out;
     }
 
-    /** From now on the process ends so. */
+    /** Installs the shutdown hook. */
     void arm() {
         Runtime.getRuntime().addShutdownHook(hook);
     }
 
-    /** What is to be closed from now on. */
+    /** Sets the node to close on shutdown. */
     void started(Node node) {
         started.complete(node);
     }
 
-    /** The start has failed: the process ends as that says, unless it was told to stop already. */
+    /**
+     * Removes the shutdown hook after a failed start, so that the failure determines the exit code. If a shutdown is
+     * already in progress, this waits for it instead.
+     */
     void disarm() {
         try {
             Runtime.getRuntime().removeShutdownHook(hook);
@@ -43,7 +52,7 @@ final class CleanStop {
         }
     }
 
-    /** Whether it was told to stop and did, in this time. */
+    /** Waits up to the given time and returns whether a requested shutdown has completed. */
     boolean await(long millis) {
         try {
             return stopped.await(millis, TimeUnit.MILLISECONDS);
@@ -53,7 +62,9 @@ final class CleanStop {
         }
     }
 
-    /** Ends the process itself, since Java would give the signal's exit code. */
+    /**
+     * Closes the node and halts the JVM explicitly, because the JVM would otherwise exit with the signal's exit code.
+     */
     private void stop() {
         try {
             started.get(START_SECONDS_MAX, TimeUnit.SECONDS).close();

@@ -6,18 +6,21 @@ import java.net.URI;
 import java.util.Locale;
 import java.util.Set;
 
-/** Writes where a node listens as a client on the same machine takes it. */
+/** Formats a node's listening endpoints as URLs that a client on the same machine can use. */
 final class ClientAddress {
     private static final Set<String> EVERYWHERE = Set.of("0.0.0.0", "::", "[::]", "0:0:0:0:0:0:0:0");
 
     private ClientAddress() {}
 
-    /** An HTTP endpoint. */
+    /** Formats an HTTP endpoint. */
     static String of(URI endpoint) {
         return endpoint.getScheme() + "://" + host(endpoint.getHost()) + ":" + endpoint.getPort();
     }
 
-    /** A port for JMS or AMQP: Artemis' own client knows its address by {@code tcp}, all AMQP clients by {@code amqp}. */
+    /**
+     * Formats a JMS or AMQP acceptor. The Artemis client expects the scheme {@code tcp}, and AMQP clients expect
+     * {@code amqp}.
+     */
     static String of(Acceptor acceptor) {
         var place = host(acceptor.host()) + ":" + acceptor.port();
         if (acceptor.isAmqpAlone()) {
@@ -26,7 +29,7 @@ final class ClientAddress {
         return "tcp://" + place + (acceptor.isTls() ? "?sslEnabled=true" : "");
     }
 
-    /** A port for STOMP or MQTT, such as {@code mqtt://127.0.0.1:1883}. */
+    /** Formats a STOMP or MQTT acceptor, for example as {@code mqtt://127.0.0.1:1883}. */
     static String of(Acceptor acceptor, String protocol) {
         return protocol.toLowerCase(Locale.ROOT) + (acceptor.isTls() ? "s" : "") + "://" + host(acceptor.host()) + ":"
                 + acceptor.port();

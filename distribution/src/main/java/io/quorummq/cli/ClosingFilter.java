@@ -7,8 +7,8 @@ import org.apache.logging.log4j.core.filter.AbstractFilter;
 import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
 
 /**
- * Keeps back what Ratis calls an ERROR, with its stack trace, whenever this node has closed its part in the cluster and another one goes
- * on talking to it. In code, since every home has a log configuration of its own.
+ * Suppresses the ERROR and stack trace that Ratis logs whenever another node contacts this node after its Raft server
+ * has been closed. The filter is installed in code because every instance has its own logging configuration.
  */
 final class ClosingFilter extends AbstractFilter {
     private static final String RATIS = "org.apache.ratis";

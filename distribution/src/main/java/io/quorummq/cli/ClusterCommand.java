@@ -38,7 +38,10 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code cluster status|add|remove|replace|transfer|verify|renew-certificates}: the nodes of a running cluster, asked from any of its instances. */
+/**
+ * The {@code cluster status|add|remove|replace|transfer|verify|renew-certificates} commands, which manage the nodes of
+ * a running cluster from any of its instances.
+ */
 @Command(
         name = "cluster",
         addMethodSubcommands = false,
@@ -47,7 +50,9 @@ import picocli.CommandLine.Spec;
         versionProvider = Version.class)
 public final class ClusterCommand implements Runnable {
     private static final Duration ANSWER_MAX = Duration.ofSeconds(15);
-    /** A change of members waits for the new member, a transfer for the new leader to serve. */
+    /**
+     * A membership change waits for the new member, and a leadership transfer waits until the new leader is serving.
+     */
     private static final Duration CHANGE_MAX = Duration.ofSeconds(90);
 
     private static final int PORT_USUAL = NodeAddress.USUAL_PORT;
@@ -62,9 +67,9 @@ public final class ClusterCommand implements Runnable {
     private CommandSpec spec = CommandSpec.create();
 
     /**
-     * A command that asks through this connector.
+     * Creates the command, which reaches the cluster through the given connector.
      *
-     * @param random draws the keys of certificates, which are valid from the clock's time on
+     * @param random generates the keys for certificates, which are valid from the clock's current time
      * @param nanoTime a monotonic clock in nanoseconds
      */
     public ClusterCommand(
@@ -267,7 +272,7 @@ public final class ClusterCommand implements Runnable {
         }
     }
 
-    /** Where the instance directory of a node that comes goes to. */
+    /** The options for creating the instance directory of a joining node. */
     static final class BundleOptions {
         @Option(
                 names = "--directory",
@@ -290,7 +295,10 @@ public final class ClusterCommand implements Runnable {
         }
     }
 
-    /** The instance remembers where the node is, so that commands find it. */
+    /**
+     * Admits the node and records its endpoint in the instance's cluster configuration, so that later commands can
+     * reach it.
+     */
     private static Admitted admit(Home home, Session session, String command, NodeOption node) {
         var request = ClusterRequest.of(command)
                 .with(ClusterRequest.NODE, node.label())

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** The state of a cluster in lines for people. */
+/** Prints the cluster status and verification reports as human-readable text. */
 final class ClusterText {
     private static final List<String> HEADING =
             List.of("NODE", "ADDRESS", "ROLE", "APPLIED", "FSYNCED", "LAG ENTRIES", "LAG BYTES", "CLOCK", "STATE");
@@ -46,7 +46,7 @@ final class ClusterText {
     private static String wayBack(ClusterStatus status) {
         var levels = status.levels();
         var inForce = levels.inForce();
-        // a replica that hears no leader may have missed that the level rose
+        // A replica without contact to a leader may have missed an increase of the feature level.
         if (!status.isLed()) {
             return "not known while nobody leads";
         }

@@ -35,7 +35,10 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.TypeConversionException;
 
-/** What commands that call the CMQ API of a running node have in common: its options, one client, the exit codes. */
+/**
+ * Shared support for commands that call the CMQ API of a running node: the connection options, the client and the exit
+ * codes.
+ */
 public final class CmqCommands {
     private static final int FAILED = 1;
     private static final String DEFAULT_ENDPOINT = "http://127.0.0.1:8080";
@@ -62,7 +65,7 @@ public final class CmqCommands {
     @Mixin
     private LoginOptions login;
 
-    /** The options as a command sees them; time and randomness for the signatures. */
+    /** Creates the shared options. The clock and the random source are used to sign requests. */
     public CmqCommands(
             Map<String, String> environment, Path workingDirectory, InstantSource clock, RandomGenerator random) {
         this(environment, workingDirectory, clock, random, Terminal.ofThisProcess());
@@ -80,7 +83,10 @@ public final class CmqCommands {
         this.random = random;
     }
 
-    /** Makes the calls with a client; a refusal, no answer or a failed output is one line on stderr and exit code 1. */
+    /**
+     * Runs the calls with a new client. An error response, a transport failure or an output failure is printed as one
+     * line on stderr and results in exit code 1.
+     */
     int run(CommandSpec command, Calls calls) {
         var out = command.commandLine().getOut();
         try (var client = client(command)) {
@@ -97,7 +103,7 @@ public final class CmqCommands {
         }
     }
 
-    /** The time that this option of the command spells. */
+    /** Parses the value of a command's time option. */
     Instant time(CommandLine command, String option, String text) {
         try {
             return new PointInTime(text).at(clock.instant(), ZoneId.systemDefault());
@@ -106,7 +112,10 @@ public final class CmqCommands {
         }
     }
 
-    /** The home of the node that is called; empty where that is named by its endpoint, and may be of any cluster. */
+    /**
+     * Returns the instance directory of the target node. The result is empty if the node was specified by its endpoint,
+     * because it may then belong to any cluster.
+     */
     Optional<Home> home() {
         return endpoint == null ? Optional.of(login.chosenHome()) : Optional.empty();
     }
@@ -115,12 +124,12 @@ public final class CmqCommands {
         return terminal;
     }
 
-    /** How long it is until then. */
+    /** Returns the time remaining until the given instant. */
     TimeLeft until(Instant time) {
         return new TimeLeft(Duration.between(clock.instant(), time));
     }
 
-    /** The tenant that the command line names, else that of its credential. */
+    /** Returns the tenant given on the command line, or else the tenant of the credential in use. */
     String tenantAmong(Users users) {
         if (tenant != null) {
             return tenant;
@@ -159,7 +168,7 @@ public final class CmqCommands {
         return FAILED;
     }
 
-    /** The calls of one command and what it prints of their answers. */
+    /** The API calls of one command, including the printing of their results. */
     @FunctionalInterface
     interface Calls {
         void make(CmqClient client, PrintWriter out) throws IOException;

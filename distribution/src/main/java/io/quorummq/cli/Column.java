@@ -4,7 +4,7 @@ package io.quorummq.cli;
 import io.quorummq.cmqclient.Row;
 import java.time.Duration;
 
-/** One column of a list: a member of its rows under a heading. */
+/** A table column, which shows one member of each row under a heading. */
 record Column(String heading, String member, Kind kind) {
     private static final String UNKNOWN = "-";
 
@@ -38,7 +38,7 @@ record Column(String heading, String member, Kind kind) {
         };
     }
 
-    /** Rates are shown only while a list is watched. */
+    /** The type of a column's values. Rate columns are shown only in watch mode. */
     enum Kind {
         TEXT,
         COUNT,

@@ -6,7 +6,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** Prints a script that teaches the shell to complete our commands and options. */
+/** The {@code completion} command, which prints a shell completion script for all commands and options. */
 @Command(
         name = "completion",
         helpCommand = true,

@@ -9,7 +9,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code connections}: the clients of a running node. */
+/** The {@code connections} command, which lists the clients of a running node. */
 @Command(
         name = "connections",
         mixinStandardHelpOptions = true,
@@ -30,7 +30,7 @@ public final class ConnectionsCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
-    /** Asks the node that these options name. */
+    /** Creates the command, which calls the node selected by the given options. */
     public ConnectionsCommand(CmqCommands commands) {
         this.commands = commands;
     }

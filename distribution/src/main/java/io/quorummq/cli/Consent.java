@@ -3,13 +3,13 @@ package io.quorummq.cli;
 
 import java.util.Optional;
 
-/** Asks a person to agree to what cannot be undone. */
+/** Asks the user to confirm an irreversible operation. */
 @FunctionalInterface
 interface Consent {
-    /** The answer to a question; empty where nobody is there to give one. */
+    /** Asks the question and returns the answer, or empty if there is no interactive user. */
     Optional<Boolean> to(String question);
 
-    /** Asks whoever sits at the terminal, if the command runs in one. */
+    /** Returns a prompt that asks on the terminal, if the command runs in one. */
     static Consent ofTerminal() {
         return question -> Optional.ofNullable(System.console()).map(console -> {
             var answer = console.readLine("%s [y/N] ", question);

@@ -26,7 +26,10 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Makes an instance directory that is configured, started and backed up on its own, or one for each node of a cluster. */
+/**
+ * The {@code create} command, which creates a self-contained instance directory, or one for each node of a cluster.
+ * Each instance is configured, started and backed up separately.
+ */
 @Command(
         name = "create",
         description = "Create an instance directory (bin/ etc/ data/ log/ lib/) with a configuration and a"
@@ -72,7 +75,10 @@ public final class CreateCommand implements Runnable {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
-    /** Certificates are valid from this clock's time on; ids and secrets are drawn from this source. */
+    /**
+     * Creates the command. Certificates are valid from the clock's current time, and IDs and secrets are generated from
+     * the random source.
+     */
     public CreateCommand(InstantSource clock, SecureRandom random) {
         this.clock = clock;
         this.random = random;

@@ -22,7 +22,10 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Changes who may use a cluster; all its nodes follow at once. */
+/**
+ * The {@code credential} commands, which manage the credentials of a cluster. Changes take effect on all nodes
+ * immediately.
+ */
 @Command(
         name = "credential",
         addMethodSubcommands = false,
@@ -37,7 +40,10 @@ public final class CredentialCommand implements Runnable {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
-    /** Changes a running cluster through this connector; draws what is to be generated from this source. */
+    /**
+     * Creates the command. It reaches a running cluster through the connector and generates IDs and keys from the
+     * random source.
+     */
     public CredentialCommand(ClusterConnector connector, SecureRandom random) {
         this.connector = connector;
         this.random = random;
@@ -170,7 +176,7 @@ public final class CredentialCommand implements Runnable {
         }
     }
 
-    /** Where a new key comes from. */
+    /** The mutually exclusive options that either generate or supply a new key. */
     private static final class NewKey {
         @Option(names = "--new-key", required = true, description = "Generate a new key and print it")
         private boolean isGenerated;

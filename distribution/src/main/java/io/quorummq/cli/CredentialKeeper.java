@@ -19,12 +19,18 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;
 
-/** Where the credentials of an instance are changed: in the running cluster, or in its file before its first start. */
+/**
+ * Manages the credentials of an instance: in its credential file before the first start, and in the running cluster
+ * afterwards.
+ */
 interface CredentialKeeper extends Users {
-    /** Refuses with {@link CredentialException} an id that does not exist. */
+    /** Removes a credential. Throws {@link CredentialException} if the ID does not exist. */
     void remove(String secretId);
 
-    /** The file only seeds a cluster: what is changed in it after the first start would have no effect. */
+    /**
+     * Returns the implementation that suits the instance. The credential file only seeds a new cluster, so changing it
+     * after the first start would have no effect.
+     */
     static CredentialKeeper of(Home home, ClusterConnector connector) {
         if (!Files.exists(home.credentials())) {
             throw new ConfigurationException("no instance directory at " + home.directory()
@@ -35,7 +41,7 @@ interface CredentialKeeper extends Users {
                 : new OfFile(home, CredentialFile.open(home.credentials(), System::nanoTime));
     }
 
-    /** Before the first start. */
+    /** Edits the credential file of an instance that has never been started. */
     record OfFile(Home home, CredentialFile file) implements CredentialKeeper {
         @Override
         public List<Credential> list() {
@@ -71,7 +77,7 @@ interface CredentialKeeper extends Users {
         }
     }
 
-    /** From the first start on. */
+    /** Edits the credentials through the running cluster, once the instance has been started. */
     record OfCluster(Home home, ClusterConnector connector) implements CredentialKeeper {
         private static final Duration ANSWER_MAX = Duration.ofSeconds(30);
 

@@ -33,7 +33,10 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code definitions export|import}: what a running cluster is set up with, as a file. */
+/**
+ * The {@code definitions export|import} commands, which save the definitions of a running cluster to a file and load
+ * them from one.
+ */
 @Command(
         name = "definitions",
         addMethodSubcommands = false,
@@ -52,7 +55,10 @@ public final class DefinitionsCommand implements Runnable {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
-    /** Reaches users through this connector, and draws the keys of new ones from this source. */
+    /**
+     * Creates the command. It manages users through the connector and generates the keys of new users from the random
+     * source.
+     */
     public DefinitionsCommand(
             CmqCommands commands, ClusterConnector connector, InputStream input, SecureRandom random) {
         this.commands = commands;
@@ -159,7 +165,7 @@ public final class DefinitionsCommand implements Runnable {
         }
     }
 
-    /** A new file takes its place, which must not happen to a device or a link. */
+    /** Verifies that the export can replace the file. A device or a symbolic link must not be replaced. */
     private void requireReplaceable(Path file) {
         var isOther =
                 Files.exists(file, LinkOption.NOFOLLOW_LINKS) && !Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS);

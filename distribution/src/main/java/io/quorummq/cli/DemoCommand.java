@@ -13,7 +13,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Shows the product at work, in one run that needs nothing and leaves nothing. */
+/**
+ * The {@code demo} command, which demonstrates the broker in a single run that needs no setup and leaves no files
+ * behind.
+ */
 @Command(
         name = "demo",
         description = "Run a demo: three nodes, one queue shared by CMQ HTTP, JMS and AMQP clients, and a"
@@ -38,7 +41,7 @@ public final class DemoCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
-    /** A demo that goes by this clock and draws its secrets from this source. */
+    /** Creates the command with the given clock and the random source for its secrets. */
     public DemoCommand(InstantSource clock, SecureRandom random) {
         this.clock = clock;
         this.random = random;

@@ -13,14 +13,17 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/** Turns what went wrong into one line on stderr and an exit code. */
+/** Converts a failure into one line on stderr and an exit code. */
 final class Errors {
-    /** The command was understood, but could not be done. */
+    /** The exit code for a valid command that failed. */
     static final int FAILED = 1;
-    /** Nothing was done: the command line or the configuration is wrong. */
+    /** The exit code for an invalid command line or configuration. The command had no effect. */
     static final int USAGE = 2;
 
-    /** The node cannot load its queues with this heap. Restarting it unchanged does not help. */
+    /**
+     * The exit code for a node whose heap is too small to load its queues. Restarting with the same settings does not
+     * help.
+     */
     static final int HEAP_TOO_SMALL = 73;
 
     private Errors() {}

@@ -9,7 +9,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/** {@code help queue set}: what {@code queue set --help} says. */
+/** The {@code help} command. For example, {@code help queue set} prints the same text as {@code queue set --help}. */
 @Command(name = "help", helpCommand = true, description = "Show the help for a command, for example: help queue set")
 public final class HelpCommand implements Runnable {
     @Parameters(

@@ -6,7 +6,10 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Which home a command is about: the option, else the environment, else the one that run makes by itself. */
+/**
+ * Selects the instance directory for a command: from the option, or else from the environment, or else the default
+ * directory that {@code run} creates.
+ */
 final class HomeOption {
     @Option(
             names = "--home",

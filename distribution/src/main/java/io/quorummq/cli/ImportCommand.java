@@ -15,7 +15,9 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code import}: lets a cluster that was never started begin with the messages of an Artemis broker. */
+/**
+ * The {@code import} command, which loads the messages of an Artemis broker into a cluster that has never been started.
+ */
 @Command(
         name = "import",
         mixinStandardHelpOptions = true,
@@ -35,7 +37,7 @@ public final class ImportCommand implements Runnable {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
-    /** Messages that are due later than this clock's time are counted as scheduled. */
+    /** Creates the command. Messages that are due after the clock's current time are counted as scheduled. */
     public ImportCommand(InstantSource clock) {
         this.clock = clock;
     }

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** Says what an old broker left, and what becomes of it here. */
+/** Prints a summary of the data found in an old broker and of how the import treats it. */
 final class ImportText {
     private static final int NAMES_MAX = 10;
 

@@ -11,11 +11,11 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.Charset;
 
-/** Prints one JSON value and a line end. */
+/** Prints a JSON value followed by a line separator. */
 final class JsonOut {
     private static final JsonFactory JSON = JsonFactory.builder()
             .disable(StreamWriteFeature.AUTO_CLOSE_TARGET)
-            // in a locale without them they would come out as question marks
+            // Escape non-ASCII characters, which would be printed as question marks in a locale that lacks them.
             .configure(
                     JsonWriteFeature.ESCAPE_NON_ASCII, !Charset.defaultCharset().equals(UTF_8))
             .build();

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
-/** How a list is printed: as a table, as names or as JSON; once, or again and again. */
+/** The options that control how a list is printed: as a table, as names or as JSON, and either once or repeatedly. */
 final class ListOptions {
     private static final Duration COUNT_PAUSE = Duration.ofMillis(100);
     private static final int COUNT_LOOKS_MAX = 20;
@@ -50,7 +50,7 @@ final class ListOptions {
             description = "Watch the list and exit after printing it N times")
     private int times;
 
-    /** The rows that contain the word, or all. */
+    /** Prints the rows that contain the search text, or all rows if it is null. */
     int search(CmqCommands commands, CommandSpec spec, Report report, @Nullable String word) {
         return print(commands, spec, report, Map.of("searchWord", word == null ? "" : word));
     }
@@ -90,8 +90,8 @@ final class ListOptions {
             if (isJson || isTable || terminal.isPresent() || report.names() == null) {
                 print(listed, listed.rows(), false);
             } else {
-                // a script that clears or deletes each name must not meet subscriptions, which it cannot tell from
-                // queues
+                // Print only queues: a script that clears or deletes each name could not tell subscriptions apart from
+                // queues.
                 printLines(listed.rows().stream()
                         .filter(row -> List.of("", "queue").contains(row.text("kind")))
                         .map(row -> Terminal.printable(row.text(report.key())))
@@ -99,7 +99,10 @@ final class ListOptions {
             }
         }
 
-        /** Goes on through a change of leader, which is when people watch. */
+        /**
+         * Prints the list repeatedly. It keeps going through a leader change, which is when users are most likely to be
+         * watching.
+         */
         void watch(Supplier<Listing.Listed> list) throws IOException {
             var rates = new Rates(report.key());
             printLook(list.get(), rates);
@@ -136,7 +139,7 @@ final class ListOptions {
             }
         }
 
-        /** In one write, so that a screen does not flicker. */
+        /** Prints the lines in a single write to avoid screen flicker. */
         private void printLines(List<String> lines) {
             if (!lines.isEmpty()) {
                 out.println(String.join(System.lineSeparator(), lines));

@@ -13,13 +13,13 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import org.apache.logging.log4j.core.config.ConfigurationSource;
 
-/** A log configuration that Log4j, which knows one encoding, could not read by itself. */
+/** Converts a logging configuration file whose encoding Log4j cannot read, because Log4j supports only one encoding. */
 final class LogSource {
     private static final int ASCII_MAX = 0x7E;
 
     private LogSource() {}
 
-    /** The file as Log4j reads it; empty when it needs no help, or is no text. */
+    /** Returns the file in a form that Log4j can read, or empty if it needs no conversion or is not a text file. */
     static Optional<ConfigurationSource> of(Path file) {
         try {
             var bytes = Files.readAllBytes(file);

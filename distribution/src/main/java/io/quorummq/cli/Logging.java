@@ -12,14 +12,14 @@ import org.apache.logging.log4j.core.config.Configurator;
 import org.apache.logging.log4j.core.config.LoggerConfig;
 import org.slf4j.bridge.SLF4JBridgeHandler;
 
-/** Decides where the log of this process goes; to be asked before anything logs. */
+/** Configures logging for this process. It must be called before anything is logged. */
 public final class Logging {
     private static final String PROVIDER = "slf4j.provider";
     private static final String INSTALLATIONS = "org.apache.ratis.server.impl.SnapshotInstallationHandler";
 
     private Logging() {}
 
-    /** Log as the home's own configuration says. */
+    /** Configures logging from the instance's own logging configuration. */
     static void of(Home home) {
         System.clearProperty(PROVIDER);
         System.setProperty("quorummq.log", home.log().toString());
@@ -35,7 +35,7 @@ public final class Logging {
         }
         SLF4JBridgeHandler.removeHandlersForRootLogger();
         SLF4JBridgeHandler.install();
-        // what the bridge would throw away is not to be made
+        // Avoid creating log records that the bridge would discard.
         Logger.getLogger("").setLevel(Level.WARNING);
     }
 
@@ -47,7 +47,10 @@ public final class Logging {
         configuration.getLoggerConfig(logger).addFilter(filter);
     }
 
-    /** Ratis calls it an error when it has to ask for an installation again, as after each change of leader. How one goes we log ourselves. */
+    /**
+     * Disables the error that Ratis logs when it has to request a snapshot transfer again, as happens after every
+     * leader change. QuorumMQ logs the progress of snapshot transfers itself.
+     */
     private static void silenceInstallations() {
         if (org.apache.logging.log4j.Level.ERROR.equals(
                 LogManager.getLogger(INSTALLATIONS).getLevel())) {
@@ -55,7 +58,7 @@ public final class Logging {
         }
     }
 
-    /** No log at all: a short command tells what happened on its own output. */
+    /** Disables logging. Short-lived commands report their results on their own output. */
     public static void off() {
         System.setProperty("slf4j.internal.verbosity", "WARN");
         System.setProperty(PROVIDER, "org.slf4j.helpers.NOP_FallbackServiceProvider");

@@ -7,7 +7,7 @@ import java.time.Instant;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A message that was browsed, as a person reads it. */
+/** Prints a browsed message in human-readable form. */
 final class MessageText {
     private static final int LABEL_WIDTH = 13;
 

@@ -15,7 +15,10 @@ import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Prints what {@code check} finds in a migrated Artemis instance, and whatever is different in the new instance. */
+/**
+ * Prints the findings of {@code check} for a migrated Artemis instance, plus any additional findings for the new
+ * instance.
+ */
 record MigrationReport(Home old, Home created) {
     void print(PrintWriter out) {
         var findings = findings();
@@ -26,7 +29,9 @@ record MigrationReport(Home old, Home created) {
         }
     }
 
-    /** The class path of this process does not have the plugins of the instance. */
+    /**
+     * Collects the findings with a class loader for the instance's plugins, which are not on this process's class path.
+     */
     private List<Finding> findings() {
         var thread = Thread.currentThread();
         var previous = thread.getContextClassLoader();

@@ -8,7 +8,9 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
-/** {@code queue move|redrive|purge}: which messages leave a queue, and how fast. */
+/**
+ * The options of {@code queue move|redrive|purge}, which select the messages to remove from a queue and limit the rate.
+ */
 final class MoveOptions {
     @Mixin
     private SelectionOptions selection = new SelectionOptions();
@@ -29,7 +31,11 @@ final class MoveOptions {
     @Option(names = "--json", description = "Print the result as a JSON object")
     private boolean isJson;
 
-    /** @param target null: each dead letter back to where it came from */
+    /**
+     * Moves the selected messages.
+     *
+     * @param target the target queue; null to redrive each dead letter to its source queue
+     */
     int move(CmqCommands commands, CommandSpec spec, String queue, @Nullable String target) {
         var parameters = selection.of(queue);
         if (target != null) {

@@ -11,12 +11,12 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
 
-/** Follows a move, which the leader runs, and tells how far it has come. */
+/** Polls a move that is running on the leader and prints its progress. */
 record MoveProgress(CmqClient client, Terminal terminal, PrintWriter err) {
     private static final Duration PAUSE_FIRST = Duration.ofMillis(20);
     private static final Duration PAUSE = Duration.ofMillis(500);
 
-    /** A short move ends within these, and nothing is said of its progress. */
+    /** The number of initial fast polls. A short move finishes within them, and no progress is printed. */
     private static final int QUICK_LOOKS = 10;
 
     private static final int LOOKS_PER_LOGGED_LINE = 10;
@@ -27,7 +27,7 @@ record MoveProgress(CmqClient client, Terminal terminal, PrintWriter err) {
                 + move.number("skipped") + " stayed";
     }
 
-    /** The move as it ended; throws where that cannot be known. */
+    /** Waits for the move to end and returns its final state. Throws if the outcome cannot be determined. */
     Row awaitEnd(Row begun) {
         var move = begun;
         try {
@@ -58,7 +58,10 @@ record MoveProgress(CmqClient client, Terminal terminal, PrintWriter err) {
         err.flush();
     }
 
-    /** One that ended with its leader is not begun again: that would take messages which came since, and count --max anew. */
+    /**
+     * Fetches the current state of the move. A move that was ended by a leader change is not restarted, because that
+     * would include messages that arrived since and reset the count for --max.
+     */
     private Row next(Row last) {
         var id = last.text("moveId");
         for (var look = 1; ; look++) {

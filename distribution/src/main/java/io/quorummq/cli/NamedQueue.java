@@ -11,7 +11,10 @@ import java.util.Map;
 import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 
-/** A queue of any name: by CMQ's actions where they know it, as older nodes do too, else by those for operators. */
+/**
+ * Operates on a queue with any name. It uses the standard CMQ actions, which older nodes also support, and falls back
+ * to the operator actions for names that CMQ does not accept.
+ */
 record NamedQueue(CmqClient client, String name) {
     QueueDescription describe() {
         return either(
@@ -30,7 +33,7 @@ record NamedQueue(CmqClient client, String name) {
         either(() -> client.answer("DeleteQueue", named()), () -> client.answer("RemoveQueue", named()));
     }
 
-    /** Gives the message's id. */
+    /** Sends a message and returns its ID. */
     String send(String body, Duration delay) {
         return either(() -> client.sendMessage(name, body, delay).join(), () -> {
             if (!delay.isZero()) {
@@ -51,7 +54,7 @@ record NamedQueue(CmqClient client, String name) {
         try {
             return ofCmq.get();
         } catch (CompletionException first) {
-            // said of a subscription's name, and of another letter case
+            // This error is returned for the name of a subscription and for a name that differs only in letter case.
             var isTaken = CmqRefusal.is(first, CmqError.QUEUE_EXISTS);
             if (!isTaken && !CmqRefusal.is(first, CmqError.QUEUE_NAME_FORMAT)) {
                 throw first;

@@ -3,7 +3,7 @@ package io.quorummq.cli;
 
 import picocli.CommandLine;
 
-/** Reads the value of an option that narrows: a script whose variable is not set would otherwise mean all messages. */
+/** Rejects a blank value for a filter option. Otherwise, an unset variable in a script would select all messages. */
 final class NotBlank implements CommandLine.ITypeConverter<String> {
     @Override
     public String convert(String text) {

@@ -12,14 +12,19 @@ import java.util.regex.Pattern;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 
-/** The body of a message that comes on standard input. */
+/** Reads a message body from standard input. */
 record PipedBody(InputStream input) {
-    /** Stands for standard input where a body is expected. */
+    /** The argument that stands for standard input in place of a body. */
     static final String NAME = "-";
 
     private static final Pattern LAST_LINE_END = Pattern.compile("\\r?\\n\\z");
 
-    /** @param exact with its last line end: what {@code echo} and editors put behind a text is not meant to be part of it */
+    /**
+     * Reads the body.
+     *
+     * @param exact whether to keep the trailing newline, which {@code echo} and editors append but which is usually
+     *     not meant to be part of the text
+     */
     String read(CommandSpec command, boolean exact) throws IOException {
         var bytes = input.readAllBytes();
         try {

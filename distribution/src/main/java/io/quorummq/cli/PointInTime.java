@@ -11,7 +11,7 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 import picocli.CommandLine.TypeConversionException;
 
-/** A time in the past, as people write it: so long ago, or by a clock. */
+/** A point in the past as given on the command line, either relative to now or as an absolute time. */
 record PointInTime(String text) {
     static final String FORMS =
             "A relative time (-90s, -30m, -2h, -3d), Unix seconds, a local time (2026-05-31T08:00), or"

@@ -8,7 +8,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options that say on which ports a node listens. */
+/** The command-line options that set the ports on which a node listens. */
 final class PortOptions {
     @Option(
             names = "--port-offset",
@@ -40,7 +40,7 @@ final class PortOptions {
             description = "Peer port for traffic between nodes (default: 7400)")
     private @Nullable Integer raft;
 
-    /** Refuses what is no port. */
+    /** Returns the port settings. Fails if a port number is invalid. */
     Ports ports() {
         var named = new EnumMap<Port, Integer>(Port.class);
         put(named, Port.CMQ, cmq);

@@ -3,7 +3,7 @@ package io.quorummq.cli;
 
 import picocli.CommandLine;
 
-/** Reads the value of an option that counts from 1. */
+/** Converts an option value to a positive integer. */
 final class Positive implements CommandLine.ITypeConverter<Integer> {
     @Override
     public Integer convert(String text) {

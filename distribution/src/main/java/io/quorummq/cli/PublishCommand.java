@@ -14,7 +14,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code publish}: gives messages to all subscriptions of a topic that they match, and prints their ids. */
+/**
+ * The {@code publish} command, which publishes messages to all matching subscriptions of a topic and prints their IDs.
+ */
 @Command(
         name = "publish",
         mixinStandardHelpOptions = true,
@@ -26,7 +28,7 @@ public final class PublishCommand implements Callable<Integer> {
     private CmqCommands commands;
 
     @Spec
-    @SuppressWarnings("NullAway.Init") // set before the command runs
+    @SuppressWarnings("NullAway.Init") // Injected by picocli before the command runs.
     private CommandSpec spec;
 
     @Parameters(index = "0", paramLabel = "TOPIC", description = "Topic name")
@@ -57,7 +59,7 @@ public final class PublishCommand implements Callable<Integer> {
     @Option(names = "--exact", description = "Publish standard input unchanged, including its trailing newline")
     private boolean exact;
 
-    /** Reads a body from the input when none is given as an argument. */
+    /** Creates the command, which reads a body from the input if none is given as an argument. */
     public PublishCommand(CmqCommands commands, InputStream input) {
         this.commands = commands;
         this.piped = new PipedBody(input);

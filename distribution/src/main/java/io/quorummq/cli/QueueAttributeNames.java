@@ -9,11 +9,11 @@ import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 
-/** The attributes that can be set on a queue. */
+/** Parses the attributes that can be set on a queue. */
 final class QueueAttributeNames {
     private static final String NONE = "none";
     private static final String POLICY = "deadLetterPolicy";
-    /** Its members one by one. */
+    /** The individual members of the dead-letter policy. */
     private static final List<String> OF_POLICY =
             List.of("deadLetterQueueName", "policy", "maxReceiveCount", "maxTimeToLive");
 
@@ -29,15 +29,16 @@ final class QueueAttributeNames {
 
     private QueueAttributeNames() {}
 
-    /** As {@link AttributeWords#parse}. */
+    /** Parses queue attributes as described for {@link AttributeWords#parse}. */
     static Map<String, String> parse(CommandLine command, List<String> words) {
         return WORDS.parse(command, words);
     }
 
     /**
-     * The same of a queue that exists: an attribute without a value is taken away, which the HTTP API calls none.
+     * Parses attribute changes for an existing queue. An attribute with an empty value is removed, which the HTTP API
+     * expresses as "none".
      *
-     * @param noLimits whether to take away all limits that have no value here
+     * @param noLimits whether to remove all limits for which no value is given
      */
     static Map<String, String> parseChanges(CommandLine command, List<String> words, boolean noLimits) {
         var changes = parse(command, words);

@@ -14,7 +14,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code queue}: the queues and messages of a running node. */
+/** The {@code queue} commands, which manage the queues and messages of a running node. */
 @Command(
         name = "queue",
         addMethodSubcommands = false,
@@ -30,12 +30,12 @@ public final class QueueCommand implements Runnable {
     private CmqCommands commands;
 
     @Spec
-    @SuppressWarnings("NullAway.Init") // set before any command runs
+    @SuppressWarnings("NullAway.Init") // Injected by picocli before any command runs.
     private CommandSpec spec;
 
     private final Consent consent;
 
-    /** The options are shared by all sub-commands. */
+    /** Creates the command with the options that all its subcommands share. */
     public QueueCommand(CmqCommands commands) {
         this(commands, Consent.ofTerminal());
     }

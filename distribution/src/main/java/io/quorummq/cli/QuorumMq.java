@@ -10,7 +10,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** The one command; {@code Main} lists its sub-commands. */
+/** The top-level command. {@code Main} registers its subcommands. */
 @Command(
         name = "quorummq",
         description = "A message broker for JMS, AMQP 1.0 and the CMQ HTTP API.",
@@ -26,7 +26,10 @@ public final class QuorumMq implements Runnable {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
-    /** The parser of these words, without the commands that they do not ask for: reading what all take would double the time of one. */
+    /**
+     * Returns a parser for the given arguments that contains only the requested command. Introspecting the options of
+     * all commands would double the run time of a single command.
+     */
     public static CommandLine commandLine(List<String> words, Map<String, Supplier<Object>> commands) {
         var named = words.isEmpty() ? null : commands.get(words.get(0));
         var command = named == null ? null : named.get();
@@ -37,7 +40,7 @@ public final class QuorumMq implements Runnable {
                 new CommandLine(new QuorumMq()).addSubcommand(parser(command, words.size() > 1 ? words.get(1) : "")));
     }
 
-    /** The parser of a command line with these sub-commands, with our way to tell errors. */
+    /** Returns a parser with the given subcommands and QuorumMQ's error handling. */
     public static CommandLine commandLine(Object... commands) {
         var line = new CommandLine(new QuorumMq());
         for (var command : commands) {
@@ -46,7 +49,10 @@ public final class QuorumMq implements Runnable {
         return configured(line);
     }
 
-    /** A command that says {@code addMethodSubcommands = false} gets the one of this name, or all if it has none such. */
+    /**
+     * Returns the parser for one command. If the command declares {@code addMethodSubcommands = false}, only the named
+     * subcommand is added, or all subcommands if none has that name.
+     */
     static CommandLine parser(Object command, String subcommand) {
         var line = new CommandLine(command);
         if (!about(command).addMethodSubcommands()) {
@@ -66,7 +72,7 @@ public final class QuorumMq implements Runnable {
     }
 
     private static CommandLine configured(CommandLine line) {
-        // the text of a message may begin with @
+        // Disable argument files, because a message body may begin with @.
         line.setExpandAtFiles(false);
         line.setCaseInsensitiveEnumValuesAllowed(true);
         return line.setParameterExceptionHandler(Errors::ofUsage).setExecutionExceptionHandler(Errors::ofExecution);

@@ -8,7 +8,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Makes rates of the totals in one answer after the other: {@code addedPerSecond} of {@code addedTotal}. */
+/**
+ * Computes rates from the totals in successive responses, for example {@code addedPerSecond} from {@code addedTotal}.
+ */
 final class Rates {
     private static final String TOTAL = "Total";
 
@@ -16,7 +18,11 @@ final class Rates {
     private final Map<String, Row> before = new HashMap<>();
     private long beforeMillis;
 
-    /** @param key the member that names a row */
+    /**
+     * Creates the calculator.
+     *
+     * @param key the member that identifies a row
+     */
     Rates(String key) {
         this.key = key;
     }
@@ -41,7 +47,7 @@ final class Rates {
             if (name.endsWith(TOTAL)) {
                 var more = row.number(name) - earlier.number(name);
                 if (more < 0) {
-                    return row; // another leader counts
+                    return row; // The counters were reset by a leader change.
                 }
                 members.put(name.replace(TOTAL, "PerSecond"), Math.round(10_000.0 * more / millis) / 10.0);
             }

@@ -17,7 +17,10 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code receive}: takes messages from a queue of a running node and prints them, a body a line or a JSON object a line. */
+/**
+ * The {@code receive} command, which receives messages from a queue of a running node and prints one body or one JSON
+ * object per line.
+ */
 @Command(
         name = "receive",
         mixinStandardHelpOptions = true,
@@ -34,7 +37,7 @@ public final class ReceiveCommand implements Callable<Integer> {
     private CmqCommands commands;
 
     @Spec
-    @SuppressWarnings("NullAway.Init") // set before the command runs
+    @SuppressWarnings("NullAway.Init") // Injected by picocli before the command runs.
     private CommandSpec spec;
 
     @Parameters(paramLabel = "QUEUE", description = "Queue name")
@@ -62,7 +65,7 @@ public final class ReceiveCommand implements Callable<Integer> {
             description = "Print each message as a JSON object on one line, with its ID, receipt handle and timestamps")
     private boolean json;
 
-    /** The options are those of every command that calls the CMQ API. */
+    /** Creates the command with the options shared by all commands that call the CMQ API. */
     public ReceiveCommand(CmqCommands commands) {
         this.commands = commands;
     }
@@ -86,7 +89,7 @@ public final class ReceiveCommand implements Callable<Integer> {
             for (var message : messages) {
                 print(message, out);
             }
-            // What was not printed must not be deleted.
+            // Messages that were not printed must not be deleted.
             if (out.checkError()) {
                 throw new IOException(
                         "failed to write to standard output; the last messages received were not deleted");
@@ -114,7 +117,7 @@ public final class ReceiveCommand implements Callable<Integer> {
         if (!json) {
             out.println(message.body());
             if (!message.deadLetterSource().isEmpty()) {
-                // not among the bodies, which a script may read
+                // Print this on stderr, because a script may be reading the bodies from stdout.
                 var reason = message.deadLetterReason().isEmpty() ? "" : ": " + message.deadLetterReason();
                 spec.commandLine().getErr().println("dead letter from queue " + message.deadLetterSource() + reason);
             }

@@ -18,9 +18,9 @@ import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A list of a node as a table.
+ * Defines how a listing from a node is fetched and shown as a table.
  *
- * @param names the list of older nodes, which has the first column alone; null if they have none
+ * @param names the fallback listing for older nodes, which provides only the first column; null if there is none
  */
 record Report(Listing listing, @Nullable Listing names, List<Column> columns) {
     static final Report QUEUES = new Report(
@@ -119,7 +119,7 @@ record Report(Listing listing, @Nullable Listing names, List<Column> columns) {
         }
     }
 
-    /** The member that names a row. */
+    /** Returns the member that identifies a row. */
     String key() {
         return columns.get(0).member();
     }

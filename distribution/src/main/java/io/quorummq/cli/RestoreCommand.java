@@ -11,7 +11,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code restore}: lets a node of a cluster that was never started begin with a backup. */
+/** The {@code restore} command, which restores a backup into a node of a cluster that has never been started. */
 @Command(
         name = "restore",
         mixinStandardHelpOptions = true,

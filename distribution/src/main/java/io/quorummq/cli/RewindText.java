@@ -9,7 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Rewinds a queue, or says what that would do. */
+/** Rewinds a queue or, in a dry run, prints what the rewind would do. */
 final class RewindText {
     private RewindText() {}
 

@@ -22,7 +22,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Runs one node in the foreground until it is told to stop. */
+/** The {@code run} command, which runs a node in the foreground until it receives a stop signal. */
 @Command(
         name = "run",
         description = "Run one node in the foreground; SIGTERM or Ctrl-C stops it cleanly.",
@@ -56,10 +56,10 @@ public final class RunCommand implements Runnable {
     private CommandSpec spec = CommandSpec.create();
 
     private volatile @Nullable Node node;
-    /** What this start has given a new home. */
+    /** The credential that this start created for a new instance, if any. */
     private @Nullable Credential firstCredential;
 
-    /** A node that goes by this clock and draws its secrets from this source. */
+    /** Creates the command with the node's clock and the random source for its secrets. */
     public RunCommand(InstantSource clock, SecureRandom random) {
         this.clock = clock;
         this.random = random;

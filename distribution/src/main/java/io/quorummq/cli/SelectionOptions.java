@@ -7,7 +7,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Which messages of a queue are meant: all, or those that meet each option. */
+/**
+ * The options that select messages in a queue. A message must match every given option; without options, all messages
+ * are selected.
+ */
 final class SelectionOptions {
     @Option(
             names = "--id",
@@ -45,7 +48,7 @@ final class SelectionOptions {
         return ids().isEmpty() && source.isEmpty() && reason.isEmpty() && selector.isEmpty();
     }
 
-    /** As parameters, to which the caller may add. */
+    /** Returns the selection as a mutable map of request parameters. */
     Map<String, String> of(String queue) {
         var parameters = new HashMap<>(
                 Map.of("queueName", queue, "sourceQueue", source, "reason", reason, "selector", selector));

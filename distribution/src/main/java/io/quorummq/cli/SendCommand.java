@@ -12,7 +12,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code send}: puts one message into a queue of a running node and prints its id. */
+/** The {@code send} command, which sends one message to a queue of a running node and prints its ID. */
 @Command(
         name = "send",
         mixinStandardHelpOptions = true,
@@ -24,7 +24,7 @@ public final class SendCommand implements Callable<Integer> {
     private CmqCommands commands;
 
     @Spec
-    @SuppressWarnings("NullAway.Init") // set before the command runs
+    @SuppressWarnings("NullAway.Init") // Injected by picocli before the command runs.
     private CommandSpec spec;
 
     @Parameters(index = "0", paramLabel = "QUEUE", description = "Queue name")
@@ -48,7 +48,7 @@ public final class SendCommand implements Callable<Integer> {
     @Option(names = "--exact", description = "Send standard input unchanged, including its trailing newline")
     private boolean exact;
 
-    /** Reads a body from the input when none is given as an argument. */
+    /** Creates the command, which reads the body from the input if none is given as an argument. */
     public SendCommand(CmqCommands commands, InputStream input) {
         this.commands = commands;
         this.piped = new PipedBody(input);

@@ -17,7 +17,10 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code subscription list|show|create|set|delete}: who gets the messages of the topics of a running node. */
+/**
+ * The {@code subscription list|show|create|set|delete} commands, which manage the topic subscriptions of a running
+ * node.
+ */
 @Command(
         name = "subscription",
         addMethodSubcommands = false,
@@ -44,10 +47,10 @@ public final class SubscriptionCommand implements Runnable {
     private CmqCommands commands;
 
     @Spec
-    @SuppressWarnings("NullAway.Init") // set before any command runs
+    @SuppressWarnings("NullAway.Init") // Injected by picocli before any command runs.
     private CommandSpec spec;
 
-    /** The options are shared by all sub-commands. */
+    /** Creates the command with the options that all its subcommands share. */
     public SubscriptionCommand(CmqCommands commands) {
         this.commands = commands;
     }
@@ -103,7 +106,7 @@ public final class SubscriptionCommand implements Runnable {
             if (json) {
                 JsonOut.print(out, members);
             } else {
-                // CMQ answers the tags by two names
+                // CMQ returns the tags under two names, so drop one of them.
                 members.remove("filterTags");
                 AttributeText.print(out, members, name -> false);
             }

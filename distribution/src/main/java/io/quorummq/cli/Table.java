@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntPredicate;
 
-/** Rows of texts in columns as wide as they need. */
+/** Formats rows of text as a table, with each column as wide as its longest cell. */
 record Table(List<List<String>> rows) {
     List<String> lines(IntPredicate isRightAligned) {
         var widths = new int[rows.get(0).size()];

@@ -16,7 +16,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code quorummq tenant}: who shares the cluster, and how much each may use. */
+/** The {@code quorummq tenant} commands, which manage the tenants of a cluster and their quotas. */
 @Command(
         name = "tenant",
         addMethodSubcommands = false,
@@ -33,7 +33,7 @@ public final class TenantCommand implements Runnable {
     private CmqCommands commands;
 
     @Spec
-    @SuppressWarnings("NullAway.Init") // set before any command runs
+    @SuppressWarnings("NullAway.Init") // Injected by picocli before any command runs.
     private CommandSpec spec;
 
     public TenantCommand(CmqCommands commands) {

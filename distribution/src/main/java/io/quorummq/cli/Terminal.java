@@ -6,20 +6,24 @@ import java.time.Duration;
 import java.util.HexFormat;
 
 /**
- * Where a command's output goes, and how it lets time pass.
+ * The terminal that a command writes to, together with the means to pause between updates.
  *
- * @param isPresent whether a person reads it, and not a pipe or a file
+ * @param isPresent whether the output goes to an interactive terminal rather than to a pipe or a file
  */
 record Terminal(boolean isPresent, Pause pause) {
     static final String CLEAR_SCREEN = "\033[H\033[2J";
     static final String CLEAR_LINE = "\r\033[K";
 
-    @SuppressWarnings("SystemConsoleNull") // the launcher names the console that is null without a terminal
+    // The launcher selects the console implementation that is null when there is no terminal.
+    @SuppressWarnings("SystemConsoleNull")
     static Terminal ofThisProcess() {
         return new Terminal(System.console() != null, Pause.real());
     }
 
-    /** On one line, and without what a terminal would obey: clients choose names and bodies. */
+    /**
+     * Escapes newlines and control characters. Names and bodies come from clients, so they must not be able to send
+     * commands to the terminal.
+     */
     static String printable(Object value) {
         var text = value.toString();
         var shown = new StringBuilder(text.length());

@@ -3,7 +3,7 @@ package io.quorummq.cli;
 
 import java.time.Duration;
 
-/** A time until something happens, as people say it: its two greatest units. */
+/** Formats the time remaining until an event in human-readable form, using its two largest units. */
 record TimeLeft(Duration time) {
     @Override
     public String toString() {
@@ -13,7 +13,7 @@ record TimeLeft(Duration time) {
         return "in " + span();
     }
 
-    /** Such as 3 h 12 min. */
+    /** Returns the duration as text, such as "3 h 12 min". */
     String span() {
         if (time.toDays() > 0) {
             return units(time.toDays(), "d", time.toHoursPart(), "h");

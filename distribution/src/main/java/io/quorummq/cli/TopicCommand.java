@@ -13,7 +13,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code topic list|show|create|set|delete}: the topics of a running node. */
+/** The {@code topic list|show|create|set|delete} commands, which manage the topics of a running node. */
 @Command(
         name = "topic",
         addMethodSubcommands = false,
@@ -27,10 +27,10 @@ public final class TopicCommand implements Runnable {
     private CmqCommands commands;
 
     @Spec
-    @SuppressWarnings("NullAway.Init") // set before any command runs
+    @SuppressWarnings("NullAway.Init") // Injected by picocli before any command runs.
     private CommandSpec spec;
 
-    /** The options are shared by all sub-commands. */
+    /** Creates the command with the options that all its subcommands share. */
     public TopicCommand(CmqCommands commands) {
         this.commands = commands;
     }

@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code trace}: what became of the messages of a queue or a topic. */
+/** The {@code trace} command, which prints the recorded trace events for the messages of a queue or a topic. */
 @Command(
         name = "trace",
         mixinStandardHelpOptions = true,
@@ -61,7 +61,7 @@ public final class TraceCommand implements Callable<Integer> {
     @Option(names = "--json", description = "Print one JSON object per line")
     private boolean json;
 
-    /** With the options that find a node. */
+    /** Creates the command, which calls the node selected by the given options. */
     public TraceCommand(CmqCommands commands) {
         this.commands = commands;
     }

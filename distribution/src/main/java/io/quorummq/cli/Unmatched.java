@@ -3,7 +3,7 @@ package io.quorummq.cli;
 
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/** Says what was meant by a word of the command line that is none of ours. */
+/** Builds the error message for an unrecognized command-line argument, including a suggestion if there is one. */
 final class Unmatched {
     private Unmatched() {}
 

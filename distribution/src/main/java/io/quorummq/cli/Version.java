@@ -4,7 +4,7 @@ package io.quorummq.cli;
 import java.util.Objects;
 import picocli.CommandLine.IVersionProvider;
 
-/** Which version of QuorumMQ this is, from its jar. */
+/** Provides the QuorumMQ version, which is read from the JAR manifest. */
 final class Version implements IVersionProvider {
     static String text() {
         return Objects.requireNonNullElse(Version.class.getPackage().getImplementationVersion(), "(not packaged)");

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** The commands of the one program {@code quorummq}. */
+/** The commands of the {@code quorummq} command-line program. */
 @NullMarked
 package io.quorummq.cli;
 

@@ -16,12 +16,13 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One queue, topic, subscription or user. Refuses with {@link IllegalArgumentException} members that it cannot have.
+ * The definition of one queue, topic, subscription or user. The constructor throws {@link IllegalArgumentException} for
+ * invalid members.
  *
- * @param line where it begins in its file; 0 if it is a node's
+ * @param line the line on which the definition begins in its file; 0 if it was read from a node
  */
 record Definition(Section section, int line, Map<String, Object> members) {
-    /** Says that there is no such limit, policy, queue or key. */
+    /** The value that denotes the absence of a limit, policy, queue or key. */
     static final String NONE = "none";
 
     private static final Set<String> LISTS = Set.of("filterTag", "bindingKey", "roles");
@@ -45,7 +46,7 @@ record Definition(Section section, int line, Map<String, Object> members) {
         members = Collections.unmodifiableMap(checked);
     }
 
-    /** Of those members of a node's answer that define something. */
+    /** Creates a definition from the relevant members of a node's response. */
     static Definition of(Section section, Map<String, ?> answer) {
         var members = new LinkedHashMap<String, Object>();
         for (var name : section.members()) {
@@ -57,7 +58,9 @@ record Definition(Section section, int line, Map<String, Object> members) {
         return new Definition(section, 0, members);
     }
 
-    /** Some programs write every number with a point. */
+    /**
+     * Converts whole floating-point numbers to integers, because some programs write every number with a decimal point.
+     */
     private static @Nullable Object whole(@Nullable Object value) {
         if (value instanceof Map<?, ?> object) {
             var members = new LinkedHashMap<Object, @Nullable Object>(object);
@@ -91,11 +94,11 @@ record Definition(Section section, int line, Map<String, Object> members) {
                 || (name.equals(Section.POLICY) && value instanceof Map)) {
             return value;
         }
-        // without the value, which may be a key
+        // Omit the value from the message, because it may be a secret key.
         throw new IllegalArgumentException(name + " must be a string or an integer");
     }
 
-    /** Tells it from the others of its section. */
+    /** Returns the name that identifies this definition within its section. */
     String name() {
         return section.keys().stream().map(this::text).collect(Collectors.joining("/"));
     }
@@ -108,7 +111,7 @@ record Definition(Section section, int line, Map<String, Object> members) {
         return text(flag).equals("1");
     }
 
-    /** As the HTTP API takes it; empty where there is none. */
+    /** Returns a member's value in the form that the HTTP API expects, or an empty string if it is absent. */
     String text(String member) {
         var value = members.getOrDefault(member, "");
         if (value instanceof Map<?, ?> object) {
@@ -128,21 +131,21 @@ record Definition(Section section, int line, Map<String, Object> members) {
                 : List.of();
     }
 
-    /** With those of these members that it does not have itself. */
+    /** Returns a copy of this definition in which missing members are taken from the given map. */
     Definition over(Map<String, ?> others) {
         var all = new HashMap<String, Object>(others);
         all.putAll(members);
         return of(section, all);
     }
 
-    /** Those of its members in which the other differs. */
+    /** Returns the members of this definition that have a different value in the other one. */
     List<String> differences(Definition other) {
         return members.keySet().stream()
                 .filter(member -> !text(member).equals(other.text(member)))
                 .toList();
     }
 
-    /** Refuses to differ from what is there in a member that cannot change. */
+    /** Fails if an immutable member differs from its value in the existing definition. */
     void requireSame(String member, Definition present) {
         if (has(member) && !text(member).equals(present.text(member))) {
             throw new IllegalArgumentException(member + "=" + members.get(member) + ", but the existing value is "
@@ -154,7 +157,7 @@ record Definition(Section section, int line, Map<String, Object> members) {
         return parameters(members.keySet());
     }
 
-    /** Its name and these members, as those of a request. */
+    /** Returns this definition's name and the given members as request parameters. */
     Map<String, String> parameters(Collection<String> names) {
         var parameters = new HashMap<String, String>();
         section.keys().forEach(key -> parameters.put(key, text(key)));
@@ -170,7 +173,7 @@ record Definition(Section section, int line, Map<String, Object> members) {
         return parameters;
     }
 
-    /** These members for a person, without keys. */
+    /** Formats the given members for display, omitting secret keys. */
     String show(List<String> names) {
         return names.stream()
                 .map(name -> name.equals("signatureKey") ? name : name + "=" + text(name))

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** What a cluster or a file defines. */
+/** The set of definitions in a cluster or in a file. */
 public final class Definitions {
     private final Map<Section, Map<String, Definition>> sections = new EnumMap<>(Section.class);
 
@@ -18,7 +18,7 @@ public final class Definitions {
         return !all(Section.USERS).isEmpty();
     }
 
-    /** The subscriptions that sign what they post: a node tells nobody their keys. */
+    /** Returns the subscriptions that sign their push requests. Nodes never disclose the signing keys. */
     public List<String> signedSubscriptions() {
         return all(Section.SUBSCRIPTIONS).stream()
                 .filter(one -> one.is("signed"))
@@ -26,7 +26,7 @@ public final class Definitions {
                 .toList();
     }
 
-    /** Gives the one of the same name that it takes the place of. */
+    /** Adds a definition and returns the one with the same name that it replaces, if any. */
     Optional<Definition> put(Definition definition) {
         return Optional.ofNullable(sections.computeIfAbsent(definition.section(), section -> new LinkedHashMap<>())
                 .put(definition.name(), definition));
@@ -40,7 +40,7 @@ public final class Definitions {
         return Optional.ofNullable(sections.getOrDefault(section, Map.of()).get(name));
     }
 
-    /** What there is when these were imported over the others. */
+    /** Returns the definitions that result from importing these over the others. */
     Definitions over(Definitions others) {
         var both = new Definitions();
         for (var section : Section.values()) {

@@ -21,7 +21,10 @@ import java.nio.charset.CharacterCodingException;
 import java.util.LinkedHashMap;
 import java.util.stream.Stream;
 
-/** Definitions as JSON. The same definitions are the same bytes, so that a file can be kept under version control. */
+/**
+ * Reads and writes definitions as JSON. Equal definitions always produce identical bytes, so that the file can be kept
+ * under version control.
+ */
 public final class DefinitionsFile {
     private static final String FORMAT_MEMBER = "format";
     private static final int FORMAT = 1;
@@ -36,7 +39,7 @@ public final class DefinitionsFile {
 
     private DefinitionsFile() {}
 
-    /** In ASCII, which no locale alters. */
+    /** Serializes the definitions as ASCII, which is unaffected by the locale. */
     public static String text(Definitions definitions) throws IOException {
         var members = new LinkedHashMap<String, Object>();
         members.put(FORMAT_MEMBER, FORMAT);
@@ -57,7 +60,9 @@ public final class DefinitionsFile {
         return text + "\n";
     }
 
-    /** Refuses with a {@link ConfigurationException} that names each fault with its line. */
+    /**
+     * Parses a definitions file. Throws a {@link ConfigurationException} that lists each error with its line number.
+     */
     public static Definitions parse(byte[] bytes) throws IOException {
         var file = new DefinitionsFile();
         try (var json = JSON.createParser(TextFile.decode(bytes))) {
@@ -65,7 +70,7 @@ public final class DefinitionsFile {
         } catch (CharacterCodingException e) {
             throw new ConfigurationException("nothing was imported: " + e.getMessage(), e);
         } catch (JsonProcessingException e) {
-            // a word without quotes may be a key
+            // Do not echo an unquoted token, because it may be a secret key.
             var why = e.getOriginalMessage()
                     .replaceFirst("^(Unrecognized|Non-standard) token .*", "unquoted text")
                     .replaceFirst(" \\([^(]*\\[Source: .*", "");

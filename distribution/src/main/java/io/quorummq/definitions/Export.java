@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Asks a running cluster for its definitions, as far as the caller may see them. */
+/** Reads the definitions that the caller is permitted to see from a running cluster. */
 public final class Export {
     private final CmqClient client;
     private final Definitions definitions = new Definitions();
@@ -23,7 +23,7 @@ public final class Export {
         this.client = client;
     }
 
-    /** With these users, and their keys if so asked. */
+    /** Exports the cluster's definitions together with the given users, including their keys if requested. */
     public static Definitions of(CmqClient client, List<Credential> users, boolean hasSecrets) {
         var export = new Export(client);
         export.addQueues();
@@ -52,7 +52,8 @@ public final class Export {
         var members = new HashMap<>(described.members());
         members.replaceAll((name, value) -> described.isUnlimited(name) ? Definition.NONE : value);
         if (members.putIfAbsent(Section.POLICY, Definition.NONE) instanceof String text) {
-            // CMQ names the dead-letter queue by its id, which is another in each cluster
+            // CMQ refers to the dead-letter queue by its ID, which differs between clusters, so export its name
+            // instead.
             var policy = Json.parse(text.getBytes(UTF_8));
             policy.computeIfPresent(
                     QueueImport.DEAD_LETTER_QUEUE, (name, id) -> members.getOrDefault("deadLetterTarget", id));
@@ -85,8 +86,8 @@ public final class Export {
     private void addUser(Credential user, boolean hasSecrets) {
         var members = new HashMap<String, @Nullable Object>();
         members.put("secretId", user.secretId());
-        // A user who was never given roles has none in the file, so that an import does not grant all permissions for
-        // good.
+        // A user who was never assigned roles gets no roles member in the file, so that an import does not permanently
+        // grant all permissions.
         var roles = user.roles();
         members.put("roles", roles == null ? null : List.copyOf(roles));
         if (hasSecrets) {

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** What is wrong with a file of definitions: all is told at once. */
+/** Collects the errors in a definitions file, so that they can all be reported at once. */
 final class Faults {
     private static final int TOLD_MAX = 20;
 

@@ -14,7 +14,10 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/** The changes that give a cluster what a file defines. All are decided before the first is made, and none deletes what the file does not name. */
+/**
+ * Plans the changes that apply a definitions file to a cluster. All changes are planned before the first one is
+ * applied, and objects that the file does not mention are never deleted.
+ */
 public final class Import {
     private final CmqClient client;
     private final Definitions wanted;
@@ -31,9 +34,9 @@ public final class Import {
     }
 
     /**
-     * Of all but users.
+     * Plans the changes for everything except users.
      *
-     * @param mayCostMessages whether attributes may be set for which messages are too old
+     * @param mayCostMessages whether to allow attributes that would expire existing messages
      */
     public static Import of(CmqClient client, Definitions wanted, boolean mayCostMessages) {
         var plan = new Import(client, wanted);
@@ -44,15 +47,18 @@ public final class Import {
     }
 
     /**
-     * Of the users too.
+     * Adds the changes for users to the plan.
      *
-     * @param hasPermissions whether {@code broker.xml} has {@code <security-settings>}; asked only if it matters
+     * @param hasPermissions whether {@code broker.xml} has {@code <security-settings>}; evaluated only if needed
      */
     public void addUsers(Users users, BooleanSupplier hasPermissions, SecureRandom random) {
         each(Section.USERS, new UserImport(this, users, hasPermissions, random)::decide);
     }
 
-    /** In the order in which they can be made; refuses with {@link io.quorummq.core.ConfigurationException} a file with any fault. */
+    /**
+     * Returns the changes in the order in which they must be applied. Throws
+     * {@link io.quorummq.core.ConfigurationException} if the file has any errors.
+     */
     public List<Change> changes() {
         faults.requireNone();
         return changes.stream().sorted(Comparator.comparing(Change::turn)).toList();
@@ -76,7 +82,9 @@ public final class Import {
         return after.all(section);
     }
 
-    /** As it will be; refuses what is neither there nor in the file. */
+    /**
+     * Returns a definition as it will be after the import. Fails if it exists neither in the cluster nor in the file.
+     */
     Definition after(Section section, String name) {
         return after.find(section, name)
                 .orElseThrow(() -> new IllegalArgumentException(
@@ -91,10 +99,13 @@ public final class Import {
         add(turn, text, () -> client.answer(action, parameters));
     }
 
-    /** One change, and what a person is told of it. */
+    /** A planned change and its description for the user. */
     public record Change(Turn turn, String text, Runnable make) {}
 
-    /** Each needs what those before it make; rights come last, since they may be the caller's own. */
+    /**
+     * The phases of an import. Each depends on the objects created by the earlier ones. Permissions are changed last,
+     * because they may be the caller's own.
+     */
     public enum Turn {
         TOPICS_OF_CMQ,
         TOPICS,

@@ -17,13 +17,16 @@ import java.util.List;
 import java.util.Map;
 import org.apache.activemq.artemis.api.core.SimpleString;
 
-/** What has to happen to a queue of the file. A new one is declared as JMS would, so it has no limits but those that are named. */
+/**
+ * Plans the import of a queue. A new queue is declared in the same way as through JMS, so it has only the limits that
+ * the file specifies.
+ */
 record QueueImport(Import plan, CmqClient client, boolean mayCostMessages) {
     static final String DEAD_LETTER_QUEUE = "deadLetterQueue";
 
     private static final int NAME_LENGTH_MAX = 1000;
 
-    /** What a file need not say. */
+    /** Returns the default values of the members that a file may omit. */
     static Map<String, Object> defaults(String name) {
         return Map.of("kind", "queue", "address", name, "nonDestructive", 0, "exclusive", 0, "maxConsumers", -1);
     }
@@ -37,7 +40,7 @@ record QueueImport(Import plan, CmqClient client, boolean mayCostMessages) {
         }
     }
 
-    /** Refuses a queue that CMQ's actions do not know. */
+    /** Fails unless the queue is visible to the CMQ API. */
     static void requireOfCmq(Definition queue) {
         var whole = queue.over(defaults(queue.name()));
         if (!QueueName.isValid(queue.name())
@@ -84,7 +87,7 @@ record QueueImport(Import plan, CmqClient client, boolean mayCostMessages) {
         params.text("filter").ifPresent(filter -> MessageSelector.check("filter", filter));
     }
 
-    /** Whether it has a dead-letter policy. */
+    /** Validates the queue's attributes and returns whether it has a dead-letter policy. */
     private boolean checkAttributes(Definition queue) {
         requireOfCmq(queue);
         var policy = attributes(queue).deadLetterPolicy();
@@ -114,7 +117,10 @@ record QueueImport(Import plan, CmqClient client, boolean mayCostMessages) {
                 .count();
     }
 
-    /** Asked as a retention alone, since the dead-letter queue may not be there yet. */
+    /**
+     * Describes how many messages the change would expire. The preview uses only a retention period, because the
+     * dead-letter queue may not exist yet.
+     */
     private String cost(Definition queue, List<String> changed) {
         var retention = Attribute.RETENTION.parameter();
         var age = attributes(plan.after(Section.QUEUES, queue.name())).maxAge();

@@ -5,7 +5,10 @@ import io.quorummq.core.queue.Attribute;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The lists of a file of definitions, and the members of their entries: named as the parameters of the HTTP API. */
+/**
+ * The sections of a definitions file and the members that their entries may have. Members are named after the
+ * parameters of the HTTP API.
+ */
 enum Section {
     QUEUES("queue", "queueName", "kind address filter lastValueKey nonDestructive exclusive maxConsumers"),
     TOPICS("topic", "topicName", "filterType maxMsgSize trace"),
@@ -18,7 +21,7 @@ enum Section {
 
     static final String POLICY = "deadLetterPolicy";
 
-    /** What a queue has of CMQ. */
+    /** The CMQ attributes of a queue. */
     static final List<String> ATTRIBUTES = Stream.concat(
                     Stream.of(Attribute.values()).map(Attribute::parameter), Stream.of(POLICY))
             .toList();
@@ -37,12 +40,12 @@ enum Section {
         return noun;
     }
 
-    /** Its name in the file. */
+    /** Returns the section's name in the file. */
     String plural() {
         return noun + "s";
     }
 
-    /** The members that name an entry. */
+    /** Returns the members that identify an entry. */
     List<String> keys() {
         return List.of(keys.split(" "));
     }

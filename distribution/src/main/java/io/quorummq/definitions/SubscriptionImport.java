@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** What has to happen to a subscription of the file. */
+/** Plans the import of a subscription. */
 record SubscriptionImport(Import plan) {
     private static final String SIGNED = "signed";
     private static final String KEY = "signatureKey";

@@ -5,7 +5,7 @@ import io.quorummq.cluster.CredentialChange;
 import io.quorummq.core.credential.Credential;
 import java.util.List;
 
-/** The users of one tenant: a file of definitions is that of one. */
+/** A view of the users of one tenant, because a definitions file covers a single tenant. */
 public record TenantUsers(Users all, String tenant) implements Users {
     @Override
     public List<Credential> list() {

@@ -9,11 +9,11 @@ import io.quorummq.rest.action.Params;
 import java.util.List;
 import java.util.Map;
 
-/** What has to happen to a topic of the file. */
+/** Plans the import of a topic. */
 record TopicImport(Import plan) {
     private static final String FILTER_TYPE = "filterType";
 
-    /** Those of a topic that JMS made. */
+    /** The attributes of a topic that was created through JMS. */
     private static final Map<String, Object> DEFAULTS =
             Map.of(FILTER_TYPE, FilterType.TAGS.number(), "maxMsgSize", Limits.DEFAULT.messageBytes(), "trace", false);
 

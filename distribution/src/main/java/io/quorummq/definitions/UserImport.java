@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** What has to happen to a user of the file. No key that is valid ends to be. */
+/** Plans the import of a user. An import never invalidates a key that is currently valid. */
 final class UserImport {
     private static final List<String> UNLIMITED = List.of(Credential.ADMINISTRATOR);
 
@@ -32,7 +32,10 @@ final class UserImport {
         users.list().forEach(user -> present.put(user.secretId(), user));
     }
 
-    /** A user who was never given roles has the same permissions as an administrator. */
+    /**
+     * Returns a user's effective roles. A user who was never assigned roles has the same permissions as an
+     * administrator.
+     */
     private static List<String> rolesOf(Credential user) {
         var roles = user.roles();
         return roles == null ? UNLIMITED : List.copyOf(roles);
@@ -87,7 +90,10 @@ final class UserImport {
                 });
     }
 
-    /** Refuses a user with few rights where everybody has all. */
+    /**
+     * Returns whether the cluster enforces roles. Fails for a restricted user if it does not, because every user then
+     * has all permissions.
+     */
     private boolean storesRoles(Credential wanted) {
         if (hasRoles == null) {
             hasRoles = hasPermissions.getAsBoolean();

@@ -6,13 +6,13 @@ import io.quorummq.core.credential.Credential;
 import io.quorummq.core.credential.CredentialException;
 import java.util.List;
 
-/** The credentials of a cluster. */
+/** Access to the credentials of a cluster. */
 public interface Users {
     List<Credential> list();
 
-    /** Refuses with {@link CredentialException} an id that exists. */
+    /** Adds a credential. Throws {@link CredentialException} if the ID already exists. */
     void add(Credential added);
 
-    /** Refuses with {@link CredentialException} an id that does not exist, and a change that cannot be. */
+    /** Changes a credential. Throws {@link CredentialException} if the ID does not exist or the change is invalid. */
     void change(String secretId, CredentialChange change);
 }

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** Queues, topics, subscriptions and users as a file: out of one cluster, and into another. */
+/**
+ * Exports the queues, topics, subscriptions and users of a cluster to a file, and imports them into another cluster.
+ */
 @NullMarked
 package io.quorummq.definitions;
 

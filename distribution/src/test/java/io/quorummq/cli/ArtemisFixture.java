@@ -12,14 +12,17 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.InstantSource;
 
-/** An instance directory whose files a test writes, and the commands that read it. */
+/** A test fixture that writes the files of an instance directory and runs the CLI commands that read it. */
 record ArtemisFixture(Path directory) {
     static final String PERMISSIONS = """
             <security-settings><security-setting match="#">
               <permission type="send" roles="amq"/>
             </security-setting></security-settings>""";
 
-    /** A {@code PropertiesLoginModule} on one line, for the files {@code PREFIX-users.properties} and {@code PREFIX-roles.properties}. */
+    /**
+     * Returns a one-line {@code PropertiesLoginModule} declaration for the files {@code PREFIX-users.properties} and
+     * {@code PREFIX-roles.properties}.
+     */
     static String filesModule(String flag, String prefix) {
         return module(
                 "Properties",
@@ -51,12 +54,12 @@ record ArtemisFixture(Path directory) {
         }
     }
 
-    /** The output of {@code check}, which must end with this exit code. */
+    /** Runs {@code check}, asserts its exit code and returns its output. */
     String check(int exitCode) {
         return run(exitCode, "check", directory.toString());
     }
 
-    /** The output of {@code create --from}. */
+    /** Runs {@code create --from} and returns its output. */
     String migrateTo(ArtemisFixture target) {
         return run(0, "create", target.directory.toString(), "--from", directory.toString());
     }

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** An instance of Artemis is checked, taken over, and checked again; nothing in it changes. */
+/** Tests checking an Artemis instance, migrating it and checking the result, without any change to the original. */
 @Isolated("says where the installation is")
 final class CheckCommandTest {
     private static final Path FILE =

@@ -14,7 +14,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the launcher does about the class-data archive, with a Java that only writes the file it is asked for, or its arguments. */
+/**
+ * Tests how the launcher script handles the class-data archive. A fake Java executable only writes the requested
+ * archive file or prints its arguments.
+ */
 @Timeout(60)
 final class ClassArchiveTest {
     private static final String JAVA = """

@@ -13,7 +13,7 @@ import org.apache.logging.log4j.core.impl.Log4jLogEvent;
 import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
 import org.junit.jupiter.api.Test;
 
-/** A clean stop is no ERROR, whatever Ratis says of it. */
+/** Tests that the errors that Ratis logs during a clean shutdown are suppressed. */
 final class ClosingFilterTest {
     private final DefaultConfiguration configuration = new DefaultConfiguration();
 

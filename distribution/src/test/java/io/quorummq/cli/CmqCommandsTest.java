@@ -39,7 +39,7 @@ class CmqCommandsTest {
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
     private final List<String> asked = new ArrayList<>();
-    /** Nobody is there to answer, as in a script. */
+    /** The answer to confirmation prompts. Empty means that there is no interactive user, as in a script. */
     private Optional<Boolean> consent = Optional.empty();
 
     @TempDir

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Definitions out of a real node and into another. */
+/** Tests exporting definitions from a real node and importing them into another. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class DefinitionsTest {
     private static final String PERMISSIONS = """

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** {@code cluster status} names a key store that cannot be loaded, before a failover depends on it. */
+/** Tests that {@code cluster status} reports a key store that cannot be loaded, before a failover depends on it. */
 @Tag("slow")
 @Isolated("needs ports that no other node of this process claims")
 final class KeyStoreStatusTest {

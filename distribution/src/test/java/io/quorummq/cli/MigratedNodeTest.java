@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** A migrated node accepts the same users as Artemis did, with the same permissions and encryption. */
+/** Tests that a migrated node accepts the same users as Artemis did, with the same permissions and encryption. */
 @Isolated("reads the log")
 final class MigratedNodeTest {
     private static final String OVERRIDE = "brokerconfig.connectionTtlCheckInterval";
@@ -78,7 +78,7 @@ final class MigratedNodeTest {
             assertThatThrownBy(() -> connect(tls, "admin", "admin")).isInstanceOf(JMSSecurityRuntimeException.class);
             assertThatThrownBy(() -> connect(plain, "reader", "readerSecret")).isInstanceOf(JMSRuntimeException.class);
 
-            // as an earlier version left it, with mistakes that never stopped a start
+            // Simulate an instance left by an earlier version, with configuration errors that never prevented a start.
             Files.delete(node.home().etc().resolve("broker.properties.enabled"));
             Files.writeString(node.home().etc().resolve("login.config"), "not a login configuration");
             Files.writeString(

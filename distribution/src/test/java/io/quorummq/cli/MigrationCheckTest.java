@@ -28,7 +28,10 @@ import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** {@code check} and {@code create --from} report whatever would make the new instance differ from Artemis. */
+/**
+ * Tests that {@code check} and {@code create --from} report everything that would make the new instance behave
+ * differently from Artemis.
+ */
 @Isolated("says where the installation is")
 final class MigrationCheckTest {
     private static final String ACCEPTOR =

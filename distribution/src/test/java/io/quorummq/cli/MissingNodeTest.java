@@ -24,7 +24,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Commands of a home whose node has not said where it is: it is down, or was just started. */
+/**
+ * Tests CLI commands for an instance whose node has not published its endpoint, because it is down or still starting.
+ */
 @Timeout(30)
 final class MissingNodeTest {
     private static final Map<String, String> SECRETS = Map.of(
@@ -63,7 +65,7 @@ final class MissingNodeTest {
         assertThat(err.toString()).contains("http://127.0.0.1:2:");
     }
 
-    /** Java would ask for the machine's own name, which a container may not know. */
+    /** For a wildcard address, Java would look up the machine's host name, which may not resolve in a container. */
     @Test
     void aNodeThatListensEverywhereIsAskedOnLoopback() throws IOException {
         var home = home(1);

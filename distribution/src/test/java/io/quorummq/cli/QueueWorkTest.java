@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The commands by which an operator sees and repairs queues, at a real node. */
+/** Tests the CLI commands with which an operator inspects and repairs queues, against a real node. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class QueueWorkTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);

@@ -23,9 +23,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
 
-/** Types commands at a node of this process. */
+/** Runs CLI commands against a node in this process. */
 record Shell(TestNode node, Terminal terminal, Consent consent, String input) {
-    /** As a script: into a pipe, and nobody answers. */
+    /** Creates a runner that behaves like a script: output is piped, and prompts are not answered. */
     Shell(TestNode node) {
         this(node, new Terminal(false, Pause.real()), question -> Optional.empty(), "");
     }
@@ -34,7 +34,7 @@ record Shell(TestNode node, Terminal terminal, Consent consent, String input) {
         return new Shell(node, new Terminal(true, terminal.pause()), question -> Optional.of(answer), input);
     }
 
-    /** Has this happen when a command first waits. */
+    /** Returns a copy that runs the given action the first time a command waits. */
     Shell meanwhile(Runnable event) {
         var isDone = new AtomicBoolean();
         Pause pause = time -> {
@@ -50,7 +50,11 @@ record Shell(TestNode node, Terminal terminal, Consent consent, String input) {
         return new Shell(node, terminal, consent, text);
     }
 
-    /** @param quoted further words, which may have blanks */
+    /**
+     * Runs a command line, which is split at spaces.
+     *
+     * @param quoted additional arguments, which may contain spaces
+     */
     Outcome run(String words, String... quoted) {
         var out = new StringWriter();
         var err = new StringWriter();
@@ -83,7 +87,7 @@ record Shell(TestNode node, Terminal terminal, Consent consent, String input) {
         return new Outcome(code, out.toString(), err.toString());
     }
 
-    /** The output of a command that has to succeed. */
+    /** Runs a command that must succeed and returns its output. */
     String out(String words, String... quoted) {
         return ended(0, words, quoted).out().strip();
     }
@@ -94,7 +98,7 @@ record Shell(TestNode node, Terminal terminal, Consent consent, String input) {
         return outcome;
     }
 
-    /** The last array that a command prints with {@code --json}. */
+    /** Runs a command with {@code --json} and returns the last array that it prints. */
     List<Row> rows(String words, String... quoted) {
         var lines = out(words + " --json", quoted);
         return new Row(Json.parse(("{\"rows\":" + lines.substring(lines.lastIndexOf('\n') + 1) + "}").getBytes(UTF_8)))

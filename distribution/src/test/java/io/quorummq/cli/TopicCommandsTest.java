@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What the commands on topics ask a server, and what they print of its answers. */
+/** Tests the requests that the topic commands send to a server and how they print the responses. */
 @Timeout(30)
 final class TopicCommandsTest {
     private static final Map<String, String> ENVIRONMENT = Map.of(

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** What the commands promise to whoever types them. */
+/** Tests for the user-visible behavior of the CLI commands. */
 @NullMarked
 package io.quorummq.cli;
 

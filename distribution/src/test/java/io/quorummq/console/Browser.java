@@ -28,7 +28,10 @@ import org.openqa.selenium.logging.LogType;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A headless Chromium, used as a person would: by what is written on the page. Each step waits until it can be done. */
+/**
+ * Drives a headless Chromium as a user would, locating elements by their visible text. Each step waits until it can be
+ * performed.
+ */
 public final class Browser implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Browser.class);
     private static final Duration PATIENCE = Duration.ofMinutes(2);
@@ -36,7 +39,10 @@ public final class Browser implements AutoCloseable {
 
     private final ChromeDriver driver;
 
-    /** Without Chromium and its driver on the PATH the test is skipped, loudly, but never in CI. */
+    /**
+     * Starts the browser. If Chromium or its driver is not on the PATH, the test is skipped with a prominent log
+     * message, except in CI, where it fails.
+     */
     public Browser() {
         var options = new ChromeOptions()
                 .setBinary(program("chromium"))
@@ -52,7 +58,8 @@ public final class Browser implements AutoCloseable {
                         "--disable-lcd-text",
                         "--hide-scrollbars",
                         "--no-proxy-server",
-                        // A free port may be this one, which browsers keep for another protocol.
+                        // The test may be assigned this port, which browsers block by default because it belongs to
+                        // another protocol.
                         "--explicitly-allowed-ports=10080",
                         "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1");
         if ("root".equals(System.getProperty("user.name"))) {
@@ -79,7 +86,7 @@ public final class Browser implements AutoCloseable {
         return found.orElseThrow(() -> new AssertionError(missing));
     }
 
-    /** Begins anew at this address, without cookies. */
+    /** Clears all cookies and opens the URL. */
     public Browser open(String url) {
         driver.get("about:blank");
         driver.executeCdpCommand("Network.clearBrowserCookies", Map.of());
@@ -94,18 +101,21 @@ public final class Browser implements AutoCloseable {
         return this;
     }
 
-    /** The first link, button or box of this name. */
+    /** Clicks the first link, button or box with the given name. */
     public Browser click(String name) {
         return soon(() -> front().findElement(By.xpath("." + control(name))).click());
     }
 
-    /** The same in the row of a table that has this text. */
+    /** Clicks the named control in the table row that contains the given text. */
     public Browser click(String row, String name) {
         return soon(
                 () -> front().findElement(By.xpath(row(row) + control(name))).click());
     }
 
-    /** The first button, or the first box, in the row that has this text. */
+    /**
+     * Clicks the first element with the given tag, such as a button or a checkbox, in the row that contains the given
+     * text.
+     */
     public Browser clickFirst(String row, String tag) {
         return soon(() -> front().findElement(By.xpath(row(row) + "//" + tag)).click());
     }
@@ -118,13 +128,13 @@ public final class Browser implements AutoCloseable {
         return "//*[self::a or self::button][normalize-space() = '" + name + "' or @aria-label = '" + name + "']";
     }
 
-    /** Replaces what is in the field of this name. */
+    /** Replaces the contents of the named field. */
     public Browser fill(String name, String text) {
         return soon(
                 () -> front().findElement(By.name(name)).sendKeys(Keys.chord(Keys.CONTROL, "a"), Keys.DELETE, text));
     }
 
-    /** An option of a list. */
+    /** Selects an option in a drop-down list. */
     public Browser choose(String option) {
         return soon(() -> front().findElement(By.xpath(".//option[starts-with(., '" + option + "')]"))
                 .click());
@@ -135,13 +145,13 @@ public final class Browser implements AutoCloseable {
                 .click());
     }
 
-    /** Types wherever the focus is. */
+    /** Sends keystrokes to the focused element. */
     public Browser press(CharSequence... keys) {
         new Actions(driver).sendKeys(keys).perform();
         return this;
     }
 
-    /** All of these, where any white space is one blank. */
+    /** Waits until all given texts are shown. Runs of whitespace are treated as a single space. */
     public Browser sees(String... texts) {
         return soon(() -> assertThat(text()).contains(texts));
     }
@@ -150,14 +160,14 @@ public final class Browser implements AutoCloseable {
         return soon(() -> assertThat(text()).doesNotContain(texts));
     }
 
-    /** Until an expression of JavaScript is true. */
+    /** Waits until a JavaScript expression is true. */
     public Browser holds(String expression) {
         return soon(() -> assertThat(driver.executeScript("return " + expression))
                 .as(expression)
                 .isEqualTo(true));
     }
 
-    /** Of the open dialog, or else of the page. */
+    /** Returns the text of the open dialog, or of the page if no dialog is open. */
     public String text() {
         return front().getDomProperty("innerText").replaceAll("\\s+", " ");
     }
@@ -175,7 +185,7 @@ public final class Browser implements AutoCloseable {
         return this;
     }
 
-    /** Of a screen that is complete, and no wider than its window. */
+    /** Takes a screenshot, after waiting until the page has loaded and is no wider than the window. */
     public Browser screenshot(String name) throws IOException {
         seesNo("Loading…").holds("document.documentElement.scrollWidth <= innerWidth");
         Files.write(
@@ -183,7 +193,10 @@ public final class Browser implements AutoCloseable {
         return this;
     }
 
-    /** What scripts have thrown and the page's policy has blocked since this was last asked. Refused calls are no errors. */
+    /**
+     * Returns the script errors and Content Security Policy violations since the previous call. Rejected API calls are
+     * not counted as errors.
+     */
     public List<String> errors() {
         return driver.manage().logs().get(LogType.BROWSER).getAll().stream()
                 .map(LogEntry::getMessage)

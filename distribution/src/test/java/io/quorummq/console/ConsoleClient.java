@@ -13,17 +13,17 @@ import java.net.http.HttpResponse;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Calls a console as its page does, with a cookie that it never forgets. */
+/** Calls the console API as the console page does. Unlike a browser, it never discards its cookie. */
 public record ConsoleClient(HttpClient http, String origin, String cookie) {
     private static final HttpClient PLAIN =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
-    /** Of a host and port without TLS; not logged in. */
+    /** Returns a client that is not logged in, for a host and port without TLS. */
     public static ConsoleClient of(String authority) {
         return new ConsoleClient(PLAIN, "http://" + authority, "none=0");
     }
 
-    /** The same session at another node. */
+    /** Returns a client that uses the same session on another node. */
     public ConsoleClient at(String authority) {
         return new ConsoleClient(http, "http://" + authority, cookie);
     }
@@ -41,7 +41,7 @@ public record ConsoleClient(HttpClient http, String origin, String cookie) {
         return call("LogIn", Map.of("user", user, "key", key));
     }
 
-    /** The HTTP status of a call without parameters. */
+    /** Makes a call without parameters and returns its HTTP status. */
     public int status(String call) throws Exception {
         return call(call, Map.of()).statusCode();
     }
@@ -50,7 +50,7 @@ public record ConsoleClient(HttpClient http, String origin, String cookie) {
         return send(post(call, parameters).header("Origin", origin));
     }
 
-    /** Without an Origin. */
+    /** Builds a POST request without an Origin header. */
     HttpRequest.Builder post(String call, Map<String, String> parameters) {
         var form = parameters.entrySet().stream()
                 .map(one -> one.getKey() + "=" + URLEncoder.encode(one.getValue(), UTF_8))

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Who gets into the console of a whole node, and from where. */
+/** Tests authentication and access control of the web console on a complete node. */
 @Tag("slow")
 final class ConsoleTest {
     private static final String KEY = "keyForTests";

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** The web console, over HTTP and in a browser. */
+/** Tests for the web console, over HTTP and in a browser. */
 @NullMarked
 package io.quorummq.console;
 

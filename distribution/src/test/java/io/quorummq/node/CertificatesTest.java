@@ -34,7 +34,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One command gives every node a new certificate. */
+/** Tests that a single command renews the certificates of all nodes. */
 final class CertificatesTest {
     private static final NodeAddress N1 = new NodeAddress("127.0.0.1", 7400);
     private static final NodeAddress N2 = new NodeAddress("127.0.0.1", 7401);
@@ -130,7 +130,7 @@ final class CertificatesTest {
 
     private static long daysLeft(Home home) throws IOException {
         var until = TlsFiles.in(home.tls()).orElseThrow().validUntil();
-        // half a day, since nobody knows on which side of a second the certificate was made
+        // Add half a day, because the certificate may have been issued on either side of a second boundary.
         return Duration.between(InstantSource.system().instant(), until.plus(Duration.ofHours(12)))
                 .toDays();
     }

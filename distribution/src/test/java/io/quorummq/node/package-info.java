@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** Commands and the nodes they change, tried together. */
+/** Tests that run CLI commands together with the node components that they affect. */
 @NullMarked
 package io.quorummq.node;
 

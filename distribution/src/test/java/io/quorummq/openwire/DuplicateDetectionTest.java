@@ -27,7 +27,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** With a {@code failover:} URL, ActiveMQ Classic's client rejects ids that it has seen. It still gets what is delivered again. */
+/**
+ * Tests redelivery to the ActiveMQ Classic client, which with a {@code failover:} URL rejects message IDs that it has
+ * already seen. Redelivered messages must still reach the application.
+ */
 final class DuplicateDetectionTest {
     private static final long PATIENCE = 20_000;
     private static final int INDIVIDUAL_ACKNOWLEDGE = 4;
@@ -72,7 +75,7 @@ final class DuplicateDetectionTest {
         return session.createConsumer(session.createQueue(queue));
     }
 
-    /** Returns the ids of the messages. */
+    /** Sends messages and returns their IDs. */
     private List<String> send(String queue, int count) throws JMSException {
         var ids = new ArrayList<String>();
         var producer = session.createProducer(session.createQueue(queue));
@@ -95,7 +98,7 @@ final class DuplicateDetectionTest {
         return ids;
     }
 
-    /** Returns when the acknowledgements that were sent before are durable. */
+    /** Waits until all previously sent acknowledgments are durable. */
     private void awaitAcknowledgements() throws JMSException {
         send("other", 1);
     }

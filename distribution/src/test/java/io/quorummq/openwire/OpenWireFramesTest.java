@@ -21,7 +21,7 @@ import org.apache.activemq.artemis.core.transaction.impl.XidImpl;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What comes over the wire before anybody has logged in. */
+/** Tests the handling of OpenWire frames that arrive before the client has authenticated. */
 final class OpenWireFramesTest {
     @RegisterExtension
     static final SharedNode NODE = new SharedNode();
@@ -38,7 +38,7 @@ final class OpenWireFramesTest {
 
     private static final ConcurrentLinkedQueue<String> MADE = new ConcurrentLinkedQueue<>();
 
-    /** Of no use to the protocol. */
+    /** A class that is not an exception and that the broker must therefore never load. */
     public static final class Foreign {
         static {
             MADE.add("loaded");
@@ -49,7 +49,7 @@ final class OpenWireFramesTest {
         }
     }
 
-    /** What a client may report, as why it gave a message up. */
+    /** An exception that a client may report, for example as the reason for rejecting a message. */
     public static final class Failure extends Exception {
         private static final long serialVersionUID = 1L;
 
@@ -67,7 +67,7 @@ final class OpenWireFramesTest {
         assertThat(MADE).containsExactly("a failure");
     }
 
-    /** The library asks only after the login, but Artemis would answer anybody. */
+    /** The client library sends this request only after logging in, but Artemis would respond to any client. */
     @Test
     void whoHasNotLoggedInIsToldOfNoTransaction() throws Exception {
         var xid = new XidImpl(MAGIC, 1, MAGIC);
@@ -91,9 +91,9 @@ final class OpenWireFramesTest {
             send(socket, wireFormat());
             send(socket, frame(TRANSACTION_INFO, out -> {
                 out.writeInt(1);
-                out.writeBoolean(true); // an answer is wanted
-                out.writeBoolean(false); // of no connection
-                out.writeBoolean(false); // about no transaction
+                out.writeBoolean(true); // Response required.
+                out.writeBoolean(false); // No connection ID.
+                out.writeBoolean(false); // No transaction ID.
                 out.writeByte(RECOVER);
             }));
             var in = new DataInputStream(socket.getInputStream());
@@ -103,26 +103,27 @@ final class OpenWireFramesTest {
                 assertThat(type).isNotEqualTo(EXCEPTION_RESPONSE);
                 if (type == DATA_ARRAY_RESPONSE) {
                     frame.skipNBytes(
-                            Integer.BYTES + 1 + Integer.BYTES); // its number, no answer is wanted, what it answers
+                            // Skip the command ID, the response-required flag and the correlation ID.
+                            Integer.BYTES + 1 + Integer.BYTES);
                     return frame.readBoolean() ? frame.readShort() : 0;
                 }
             }
         }
     }
 
-    /** Returns when the node has read it. */
+    /** Sends a connection error frame and returns once the node has read it. */
     private static void report(String className, String text) throws IOException {
         try (var socket = connected()) {
             send(socket, wireFormat());
             send(socket, frame(CONNECTION_ERROR, out -> {
                 out.writeInt(1);
-                out.writeBoolean(true); // an answer is wanted
+                out.writeBoolean(true); // Response required.
                 out.writeBoolean(true);
                 out.writeBoolean(true);
                 out.writeUTF(className);
                 out.writeBoolean(true);
                 out.writeUTF(text);
-                out.writeBoolean(false); // of no connection
+                out.writeBoolean(false); // No connection ID.
             }));
             var answer = new StringBuilder();
             while (answer.indexOf("not implemented") < 0) {
@@ -147,7 +148,7 @@ final class OpenWireFramesTest {
                 out.writeByte(WIRE_FORMAT_INFO);
                 out.write(MAGIC);
                 send(socket, bytes.toByteArray());
-                // what the node says first; it has read the beginning of the frame then
+                // Wait for the node's first bytes, which show that it has read the start of the frame.
                 assertThat(socket.getInputStream().readNBytes(MAGIC.length)).hasSize(MAGIC.length);
             }
 
@@ -196,7 +197,7 @@ final class OpenWireFramesTest {
         return frame(WIRE_FORMAT_INFO, out -> {
             out.write(MAGIC);
             out.writeInt(VERSION);
-            out.writeBoolean(false); // no options
+            out.writeBoolean(false); // No options.
         });
     }
 

@@ -33,14 +33,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Applications of ActiveMQ Classic share queues with clients of every other protocol. */
+/** Tests that ActiveMQ Classic applications can share queues with clients of every other protocol. */
 final class OpenWireMessagesTest {
     @RegisterExtension
     static final SharedNode NODE = new SharedNode();
 
     private static final long PATIENCE = 10_000;
     private static final long MOMENT = 300;
-    /** More than Artemis' clients send in one piece. */
+    /** A body size above the threshold at which Artemis clients send a message in chunks. */
     private static final int LARGE = 500_000;
 
     private static final Map<Client, Connection> CONNECTIONS = new EnumMap<>(Client.class);
@@ -54,7 +54,7 @@ final class OpenWireMessagesTest {
         AMQP
     }
 
-    /** A kind of message, its content as a text, and what CMQ shows of it. */
+    /** A JMS message type with sample content, and the body that CMQ callers see for it. */
     private enum Kind {
         TEXT("grün 😀"),
         BYTES("bytes"),
@@ -123,7 +123,7 @@ final class OpenWireMessagesTest {
 
     @BeforeAll
     static void connect() throws Exception {
-        // else the library refuses to answer over a temporary queue that was made by another
+        // Otherwise, the client library will not reply to a temporary queue that another client created.
         CONNECTIONS.put(Client.CLASSIC, NODE.classic("jms.watchTopicAdvisories=false"));
         CONNECTIONS.put(Client.COMPRESSING, NODE.classic("jms.useCompression=true"));
         CONNECTIONS.put(Client.CORE, NODE.core());
@@ -182,7 +182,8 @@ final class OpenWireMessagesTest {
             message.setJMSCorrelationID("correlated");
             message.setJMSType("a type");
             var producer = session.createProducer(session.createQueue(queue));
-            // the body of a large one lies in a file, and the broker changes a copy of what is not persistent
+            // The body of a large message is stored in a file, and the broker modifies a copy of a non-persistent
+            // message.
             producer.setDeliveryMode(kind == Kind.LARGE_TEXT ? DeliveryMode.NON_PERSISTENT : DeliveryMode.PERSISTENT);
             producer.send(message);
         }
@@ -289,7 +290,8 @@ final class OpenWireMessagesTest {
         try (var connection = NODE.classic("")) {
             var session = connection.createSession(Session.CLIENT_ACKNOWLEDGE);
             var consumer = session.createConsumer(session.createQueue(queue));
-            await().until(() -> cmq.queueAttributes(queue).join().activeMessages() == 0); // all are fetched ahead
+            // All messages have been prefetched.
+            await().until(() -> cmq.queueAttributes(queue).join().activeMessages() == 0);
             for (int i = 0; i < received; i++) {
                 assertThat(consumer.receive(PATIENCE)).isNotNull();
             }

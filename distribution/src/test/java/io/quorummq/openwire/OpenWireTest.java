@@ -21,7 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What applications of ActiveMQ Classic do, they go on doing here. */
+/** Tests that the features used by ActiveMQ Classic applications work over OpenWire. */
 final class OpenWireTest {
     private static final long PATIENCE = 10_000;
     private static final long MOMENT = 200;

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An engine that stops, as at each hand-over, takes back what its consumers hold. */
+/** Tests an orderly engine stop, as in every leadership transfer, which releases the messages that consumers hold. */
 @Tag("slow")
 final class OrderlyStopTest {
     private static final String QUEUE = "held";
@@ -69,7 +69,7 @@ final class OrderlyStopTest {
                         "<broker-plugin class-name='" + TakingBack.class.getName() + "'/></broker-plugins>");
     }
 
-    /** Holds the engine up when it has closed the sessions of a connection. */
+    /** A plugin that blocks the stopping engine after it has closed the sessions of a connection. */
     public static final class TakingBack implements ActiveMQServerPlugin {
         @Override
         public void afterCreateSession(ServerSession session) {

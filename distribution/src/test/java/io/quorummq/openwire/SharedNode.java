@@ -23,11 +23,11 @@ import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 
-/** One node that speaks OpenWire, too, for all test classes that run in this process. */
+/** A JUnit extension that provides one node with OpenWire enabled to all test classes in this process. */
 final class SharedNode implements BeforeAllCallback {
     static final Credential CREDENTIAL = TestNode.CREDENTIAL;
 
-    @SuppressWarnings("NullAway.Init") // before all tests
+    @SuppressWarnings("NullAway.Init") // Initialized before all tests.
     private TestNode node;
 
     @Override
@@ -50,7 +50,7 @@ final class SharedNode implements BeforeAllCallback {
         return node.port(Port.CORE);
     }
 
-    /** As an application of ActiveMQ Classic connects, with these options in its address. */
+    /** Connects as an ActiveMQ Classic application does, with the given options in its URL. */
     Connection classic(String options) throws JMSException {
         return started(ClassicClient.at("failover:(tcp://127.0.0.1:" + port() + ")?" + options));
     }
@@ -59,7 +59,7 @@ final class SharedNode implements BeforeAllCallback {
         return started(new ActiveMQConnectionFactory("tcp://127.0.0.1:" + port()));
     }
 
-    /** For distributed transactions, by the core protocol. */
+    /** Opens a Core connection for distributed transactions. */
     XAConnection xa() throws JMSException {
         return new ActiveMQXAConnectionFactory("tcp://127.0.0.1:" + port())
                 .createXAConnection(CREDENTIAL.secretId(), CREDENTIAL.secretKey());

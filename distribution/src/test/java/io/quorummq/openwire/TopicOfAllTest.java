@@ -21,7 +21,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** One topic of a real node: the published CMQ Java SDK, unchanged but for its endpoint, beside JMS clients of three protocols. */
+/**
+ * Tests one topic on a real node with the published CMQ Java SDK, unchanged except for its endpoint, and JMS clients of
+ * three protocols.
+ */
 @Timeout(value = 1, unit = TimeUnit.MINUTES)
 final class TopicOfAllTest {
     @RegisterExtension

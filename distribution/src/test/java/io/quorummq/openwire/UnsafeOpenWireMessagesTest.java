@@ -10,7 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** OpenWire messages that are unsafe to decode are rejected, and their connection stays open. */
+/** Tests that OpenWire messages that are unsafe to decode are rejected while their connection stays open. */
 final class UnsafeOpenWireMessagesTest {
     @RegisterExtension
     static final SharedNode NODE = new SharedNode();

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** Applications of ActiveMQ Classic, with their own client library. */
+/** Tests with the ActiveMQ Classic client library. */
 @NullMarked
 package io.quorummq.openwire;
 

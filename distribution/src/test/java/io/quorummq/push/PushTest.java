@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is published to a topic arrives at the HTTP endpoints that subscribed, from a node as an operator runs it. */
+/** Tests that a complete node delivers the messages published to a topic to the subscribed HTTP endpoints. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class PushTest {
     private TestNode node;

@@ -18,9 +18,9 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.IntSupplier;
 
-/** An HTTP server on loopback that remembers what was posted. */
+/** An HTTP server on the loopback interface that records the requests posted to it. */
 public final class TestEndpoint implements AutoCloseable {
-    /** What was posted, and when. */
+    /** A recorded request and the time at which it arrived. */
     public record Post(Headers headers, byte[] bytes, long nanos) {
         String body() {
             return new String(bytes, UTF_8);
@@ -37,7 +37,11 @@ public final class TestEndpoint implements AutoCloseable {
     private final ExecutorService threads = Executors.newCachedThreadPool(new DaemonThreads("endpoint"));
     private final HttpServer server;
 
-    /** @param status of each answer; may take its time */
+    /**
+     * Starts the server.
+     *
+     * @param status supplies the status code of each response; may block
+     */
     public TestEndpoint(IntSupplier status) throws IOException {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 100);
         server.setExecutor(threads);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** What subscriptions get is posted by a whole node to HTTP servers of the tests. */
+/** Tests in which a complete node pushes subscription messages to test HTTP servers. */
 @NullMarked
 package io.quorummq.push;
 

@@ -4,19 +4,23 @@ package io.quorummq.queues;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Something that users do to a queue: commands and CMQ actions, one after the other, and what they do to its messages. */
+/**
+ * A user operation on a queue, consisting of a sequence of commands and CMQ actions and their expected effect on its
+ * messages.
+ */
 record Action(String name, Effect effect, List<Step> steps) {
-    /** How a step ends. */
+    /** The expected outcome of a step. */
     enum End {
         DONE,
         REFUSED,
-        /** There may be nothing to receive or to delete. */
+        /** Either outcome is accepted, because there may be nothing to receive or to delete. */
         EITHER
     }
 
     /**
-     * One command, or one CMQ action if it begins with a capital; {@code QUEUE} stands for the queue, {@code DEAD} for another that may
-     * take its dead letters, {@code DIRECTORY} for one that is not there.
+     * One command, or one CMQ action if it begins with a capital letter. {@code QUEUE} is a placeholder for the queue,
+     * {@code DEAD} for a second queue that may receive its dead letters, and {@code DIRECTORY} for a directory that
+     * does not exist yet.
      */
     record Step(String words, End end) {
         String on(String name) {
@@ -34,7 +38,7 @@ record Action(String name, Effect effect, List<Step> steps) {
         return queue + "-dlq";
     }
 
-    /** Whether a queue for dead letters is made. */
+    /** Returns whether the action creates a dead-letter queue. */
     boolean hasDeadLetters() {
         return steps.stream().anyMatch(step -> step.words().contains("DEAD"));
     }
@@ -43,7 +47,7 @@ record Action(String name, Effect effect, List<Step> steps) {
         return new Action(name, effect, List.of(steps));
     }
 
-    /** An action whose steps are all done. */
+    /** Creates an action whose steps must all succeed. */
     static Action action(String name, Effect effect, String... steps) {
         return new Action(name, effect, Stream.of(steps).map(Action::done).toList());
     }

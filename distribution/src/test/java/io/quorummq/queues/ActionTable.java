@@ -10,14 +10,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** The rows of the table, and the commands that are no row of it. */
+/** Defines the actions of the test matrix, and lists the commands that the matrix does not cover. */
 final class ActionTable {
     private static final String BY_COUNT =
             "deadLetterPolicy={\"deadLetterQueue\":\"DEAD\",\"policy\":0,\"maxReceiveCount\":%d}";
     private static final String BY_AGE =
             "deadLetterPolicy={\"deadLetterQueue\":\"DEAD\",\"policy\":1,\"maxTimeToLive\":43200}";
 
-    /** Attributes get values that no message of the table is against. */
+    /** The actions on a queue. Attributes are set to values that no test message violates. */
     static final List<Action> ACTIONS = List.of(
             action(
                     "look",
@@ -163,7 +163,7 @@ final class ActionTable {
                     tried("BatchReceiveMessage queueName=QUEUE numOfMsg=16 pollingWaitSeconds=0"),
                     tried("BatchDeleteMessage queueName=QUEUE HANDLES")));
 
-    /** Done once, with the messages of all cases there. */
+    /** The node-wide operations, which run once while the messages of all cases are present. */
     static final Action OF_THE_NODE = action(
             "of-the-node",
             Effect.NONE,
@@ -196,7 +196,7 @@ final class ActionTable {
             done("credential remove AKIDother"),
             done("backup DIRECTORY"));
 
-    /** The rest, and why it is not done here. */
+    /** The remaining commands, each with the reason why it is not tested here. */
     static final Map<String, String> OTHER_COMMANDS = Map.ofEntries(
             Map.entry("cluster add", "needs a second node"),
             Map.entry("cluster remove", "needs a second node"),
@@ -217,7 +217,7 @@ final class ActionTable {
 
     private ActionTable() {}
 
-    /** Every action on every queue with messages in every state. */
+    /** Returns every combination of action, queue origin and message state. */
     static List<Cell> cells() {
         return ACTIONS.stream()
                 .flatMap(action -> Stream.of(Origin.values())

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.IntStream;
 
-/** One case of the table, which has a queue of its own. */
+/** One case of the test matrix, which has its own queue. */
 record Cell(Action action, Origin origin, MessageState state) {
     private static final int MESSAGES = 3;
 
@@ -15,7 +15,7 @@ record Cell(Action action, Origin origin, MessageState state) {
                 .replace('_', '-');
     }
 
-    /** What is sent to the queue before the action. */
+    /** Returns the bodies that are sent to the queue before the action. */
     List<String> sent() {
         return IntStream.rangeClosed(1, MESSAGES)
                 .mapToObj(number -> state.body(queue() + "#" + number))
@@ -23,9 +23,9 @@ record Cell(Action action, Origin origin, MessageState state) {
     }
 
     /**
-     * What is received afterwards, in this order.
+     * Returns the bodies that are expected after the action, in order.
      *
-     * @param stored whether clients were told that what they sent is stored
+     * @param stored whether the clients' sends were confirmed as stored
      */
     List<String> left(boolean stored) {
         if (state != MessageState.UNCOMMITTED) {
@@ -34,7 +34,10 @@ record Cell(Action action, Origin origin, MessageState state) {
         return Effect.joined(action.effect().left(state, List.of()), stored ? sent() : List.of());
     }
 
-    /** Whether there is no such queue afterwards; one of {@code broker.xml} is made again by each start. */
+    /**
+     * Returns whether the queue no longer exists after the action. A queue declared in {@code broker.xml} is re-created
+     * at each start.
+     */
     boolean isDeleted() {
         return action.effect() == Effect.DELETED && origin != Origin.BROKER_XML;
     }

@@ -15,10 +15,10 @@ import java.util.Random;
 import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
 import org.apache.qpid.jms.JmsConnectionFactory;
 
-/** One connection of each protocol, until the node is stopped; many threads use them. */
+/** Holds one connection per protocol, which many threads share until the node is stopped. */
 record Clients(CmqClient cmq, JmsClient core, JmsClient qpid, Duration behind) implements AutoCloseable {
     private static final Credential CREDENTIAL = TestNode.CREDENTIAL;
-    /** Few names hold another. */
+    /** The page size for listing queues, which is enough because few names contain another name. */
     private static final int QUEUES = 50;
 
     static Clients of(TestNode node) throws JMSException {
@@ -35,16 +35,16 @@ record Clients(CmqClient cmq, JmsClient core, JmsClient qpid, Duration behind) i
                 node.ahead());
     }
 
-    /** The delay by the clock of JMS clients that is this one by the node's. */
+    /** Converts a delay on the node's clock to the equivalent delay on the JMS clients' clock. */
     Duration delay(Duration byTheNode) {
         return byTheNode.isZero() ? byTheNode : byTheNode.plus(behind);
     }
 
-    /** Sends texts, one after the other, as the state says. */
+    /** Sends the texts in order, with the settings that the state requires. */
     static void send(Session session, Destination to, Duration delay, MessageState state, List<String> texts)
             throws JMSException {
         try (var producer = session.createProducer(to)) {
-            // by the clients' clock all that they send is as old as what was sent ten days ago
+            // The clients' clock is ten days behind, so a timestamp would make every message look ten days old.
             producer.setDisableMessageTimestamp(state != MessageState.TEN_DAYS_OLD);
             producer.setDeliveryDelay(delay.toMillis());
             producer.setTimeToLive(state.timeToLive().toMillis());
@@ -54,7 +54,7 @@ record Clients(CmqClient cmq, JmsClient core, JmsClient qpid, Duration behind) i
         }
     }
 
-    /** Whether CMQ lists a queue of exactly this name. */
+    /** Returns whether CMQ lists a queue with exactly this name. */
     boolean exists(String queue) {
         return cmq.listQueue(queue, 0, QUEUES).join().queues().stream()
                 .anyMatch(listed -> listed.queueName().equals(queue));

@@ -15,9 +15,9 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The metric that the disk alerts compare with is the limit at which producers are rejected. */
+/** Tests that the metric used by the disk alerts equals the limit at which producers are rejected. */
 final class DiskLimitMetricTest {
-    /** No disk is completely empty, so this limit is always reached. */
+    /** Uses a limit of zero, which is always reached because no disk is completely empty. */
     @Test
     void maxDiskUsageIsExportedAndNamedInTheError(@TempDir Path directory) throws Exception {
         try (var node = new TestNode(

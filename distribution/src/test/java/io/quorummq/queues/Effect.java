@@ -4,7 +4,10 @@ package io.quorummq.queues;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** What becomes of the messages of the queue that was named; those of all others stay. */
+/**
+ * The expected effect of an action on the messages of its target queue. The messages of all other queues must be
+ * unaffected.
+ */
 enum Effect {
     NONE {
         @Override
@@ -18,7 +21,7 @@ enum Effect {
             return List.of();
         }
     },
-    /** No queue either. */
+    /** The queue itself is deleted too. */
     DELETED {
         @Override
         List<String> left(MessageState state, List<String> before) {
@@ -43,7 +46,7 @@ enum Effect {
             return state.isFree() ? List.of() : before;
         }
     },
-    /** To the queue for dead letters. */
+    /** The available messages are moved to the dead-letter queue. */
     MOVED {
         @Override
         List<String> left(MessageState state, List<String> before) {
@@ -55,7 +58,7 @@ enum Effect {
             return state.isFree() ? before : List.of();
         }
     },
-    /** Half a day is the longest age that a policy allows. */
+    /** The ten-day-old messages are dead-lettered, because half a day is the highest age that a policy allows. */
     OLD_ONES_DEAD {
         @Override
         List<String> left(MessageState state, List<String> before) {
@@ -68,14 +71,17 @@ enum Effect {
         }
     };
 
-    /** Which of them are in the queue for dead letters. */
+    /** Returns the messages that are expected in the dead-letter queue. */
     List<String> dead(MessageState state, List<String> before) {
         return List.of();
     }
 
     private static final List<String> MORE = List.of("1st", "2nd", "3rd");
 
-    /** What is received after it, in this order, of these messages that were in this state. */
+    /**
+     * Returns the messages that are expected in the queue after the action, in order, given the messages and their
+     * state before it.
+     */
     abstract List<String> left(MessageState state, List<String> before);
 
     static List<String> joined(List<String> first, List<String> then) {

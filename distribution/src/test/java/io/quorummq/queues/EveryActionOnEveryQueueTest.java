@@ -16,7 +16,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** Each command and each attribute changes what it names, and nothing else, whoever made the queue and wherever its messages are. */
+/**
+ * Tests that each command and attribute changes only what it is meant to, regardless of how the queue was created and
+ * of the state of its messages.
+ */
 final class EveryActionOnEveryQueueTest {
     private static final List<String> STEPS = Stream.concat(
                     ActionTable.ACTIONS.stream(), Stream.of(ActionTable.OF_THE_NODE))
@@ -44,7 +47,7 @@ final class EveryActionOnEveryQueueTest {
                         .isTrue());
     }
 
-    /** Those that have no commands below them, by all their words. */
+    /** Returns the full names of all commands that have no subcommands. */
     private static List<String> commands(CommandLine line, String words) {
         return line.getSubcommands().entrySet().stream()
                 .flatMap(sub -> sub.getValue().getSubcommands().isEmpty()
@@ -64,7 +67,7 @@ final class EveryActionOnEveryQueueTest {
     void everyCmqActionIsInTheTable() {
         var actions = new Actions(List.of());
 
-        // those of API 3.0 are these under other names
+        // The actions of API 3.0 are the same actions under other names.
         assertThat(actions.names())
                 .filteredOn(name -> !name.contains(":"))
                 .allSatisfy(name -> assertThat(STEPS).anyMatch(step -> (step + " ").startsWith(name + " ")));

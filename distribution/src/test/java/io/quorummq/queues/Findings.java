@@ -6,7 +6,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.IntUnaryOperator;
 
-/** Where the table does not hold. */
+/** Collects the mismatches between the expected and the actual results of the test matrix. */
 final class Findings {
     private final Queue<String> found = new ConcurrentLinkedQueue<>();
 
@@ -14,14 +14,14 @@ final class Findings {
         found.add(finding);
     }
 
-    /** Notes it where other messages are received than expected, or in another order. */
+    /** Records a mismatch if the received messages or their order differ from the expected ones. */
     void compare(String where, List<String> expected, List<Received> received) {
         if (!received.stream().map(Received::text).toList().equals(expected)) {
             add(where + ": expected " + expected.stream().map(Received::shown).toList() + ", received " + received);
         }
     }
 
-    /** Notes messages that count as handed out more often than their index allows. */
+    /** Records a mismatch if a message's delivery count exceeds the maximum for its index. */
     void compareAttempts(String where, List<Received> received, IntUnaryOperator most) {
         for (int i = 0; i < received.size(); i++) {
             if (received.get(i).attempts() > most.applyAsInt(i)) {

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Nobody gets a half message before its sender commits it, and then once. */
+/** Tests that a half message is not delivered before its producer commits it, and is delivered once afterwards. */
 @Tag("slow")
 final class HalfMessagesTest extends OnSharedNode {
     private User withQueue(String attributes) {

@@ -8,7 +8,7 @@ import jakarta.jms.Session;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/** A JMS library, with the connection that most cases share. */
+/** Manages the connections of one JMS client library, including the connection that most cases share. */
 final class JmsClient implements AutoCloseable {
     private final ConnectionFactory factory;
     private final Queue<Connection> connections = new ConcurrentLinkedQueue<>();
@@ -30,7 +30,7 @@ final class JmsClient implements AutoCloseable {
         return shared.createSession();
     }
 
-    /** One on a connection of its own, so that whatever ends it disturbs no other case. */
+    /** Creates a session on its own connection, so that a failure of that connection affects no other case. */
     Session sessionApart(int mode) throws JMSException {
         return connect().createSession(mode);
     }

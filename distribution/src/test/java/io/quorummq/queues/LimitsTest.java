@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What a tenant or a queue has no room for is refused, and nobody else notices. */
+/** Tests that requests that exceed the limits of a tenant or a queue are rejected without affecting others. */
 @Tag("slow")
 final class LimitsTest extends OnSharedNode {
     @Test
@@ -74,7 +74,10 @@ final class LimitsTest extends OnSharedNode {
         await().ignoreExceptions().until(() -> user.session(client) != null);
     }
 
-    /** Artemis' client throws no more specific exception for any resource error. */
+    /**
+     * Asserts that the request fails with a resource error. Artemis' client throws only a generic exception for such
+     * errors.
+     */
     private static void assertResourceError(Jms client, ThrowingCallable request, String limit) {
         assertThatThrownBy(request)
                 .isInstanceOf(client == Jms.CORE ? JMSException.class : ResourceAllocationException.class)

@@ -38,7 +38,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The actions for operators over HTTP, on what JMS applications have made. */
+/** Tests the management actions over HTTP on queues and topics that JMS applications have created. */
 @Isolated("reads the log")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class ManagementTest {

@@ -8,10 +8,10 @@ import jakarta.jms.JMSException;
 import jakarta.jms.Session;
 import java.time.Duration;
 
-/** Where the messages of a queue are when somebody does something to it. */
+/** The state of a queue's messages at the time when an action is performed on the queue. */
 enum MessageState {
     WAITING,
-    /** A JMS consumer has them in its buffer; its application has seen none. */
+    /** Prefetched by a JMS consumer whose application has not seen any of them. */
     FETCHED_AHEAD {
         @Override
         Held hold(Clients clients, Cell cell) throws JMSException {
@@ -24,7 +24,7 @@ enum MessageState {
 
         @Override
         int attemptsMax(int index) {
-            // the application may have been about to get the first
+            // The application may have been about to receive the first message.
             return index == 0 ? 2 : 1;
         }
     },
@@ -46,7 +46,7 @@ enum MessageState {
             return 2;
         }
     },
-    /** Received in a JMS transaction that is open. */
+    /** Received in an open JMS transaction. */
     IN_TRANSACTION {
         @Override
         Held hold(Clients clients, Cell cell) throws JMSException {
@@ -86,9 +86,9 @@ enum MessageState {
             return Duration.ofMinutes(30);
         }
     },
-    /** On the disk, behind one that the address keeps in memory. */
+    /** Paged to disk, behind one message that the address keeps in memory. */
     PAGED,
-    /** With a file for each body. */
+    /** Large messages, each with its body in a separate file. */
     LARGE {
         @Override
         String body(String text) {
@@ -107,16 +107,16 @@ enum MessageState {
     private static final int BATCH = 16;
     private static final int LARGE_BYTES = 110_000;
 
-    /** What a client holds while somebody does something to its queue. */
+    /** The messages that a client holds while an action is performed on their queue. */
     @FunctionalInterface
     interface Held {
         Held UNTIL_THE_NODE_STOPS = () -> true;
 
-        /** Afterwards; whether the client is told that its messages are stored. */
+        /** Ends the hold after the action, and returns whether the client's messages were confirmed as stored. */
         boolean end();
     }
 
-    /** Brings the messages of this case into this state. */
+    /** Sends the messages of the case and puts them into this state. */
     Held sendAndHold(Clients clients, Cell cell) throws JMSException {
         if (cell.origin() == Origin.CMQ && timeToLive().isZero()) {
             for (var text : cell.sent()) {
@@ -130,7 +130,7 @@ enum MessageState {
         return hold(clients, cell);
     }
 
-    /** Has a client take what was sent. */
+    /** Makes a client take the messages that were sent. */
     Held hold(Clients clients, Cell cell) throws JMSException {
         return Held.UNTIL_THE_NODE_STOPS;
     }
@@ -147,7 +147,7 @@ enum MessageState {
         return Duration.ZERO;
     }
 
-    /** Whether a client that comes now gets them. */
+    /** Returns whether messages in this state are available to a new consumer. */
     boolean isFree() {
         return switch (this) {
             case WAITING, PAGED, LARGE, EXPIRING, TEN_DAYS_OLD -> true;
@@ -155,7 +155,10 @@ enum MessageState {
         };
     }
 
-    /** How often the message of this index may count as handed out when it is received at last, that time included. */
+    /**
+     * Returns the highest acceptable delivery count of the message at this index when it is finally received, including
+     * that delivery.
+     */
     int attemptsMax(int index) {
         return 1;
     }

@@ -7,16 +7,17 @@ import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
- * A queue whose name differs in letter case alone, and a topic of the same name, with messages in the same state: nothing
- * happens to them.
+ * A queue whose name differs only in case from that of the queue under test, and a topic with the same name. Both hold
+ * messages in the same state and must not be affected by the action.
  */
 record Namesakes(String name, MessageState state) {
-    /** More than CMQ's queues take by default. */
+    /** A body that is larger than CMQ queues accept by default. */
     private static final String LARGE = "x".repeat(100_000);
 
     /**
-     * Those of the queue of a case: with messages that nobody holds, and in other states than waiting where the action is about
-     * messages. None where CMQ makes a queue, which it refuses beside one whose name differs in letter case.
+     * Returns the similarly named destinations for a case. They exist only for states in which no client holds the
+     * messages, and for states other than waiting only if the action affects messages. There are none if the action
+     * creates the queue over CMQ, which rejects a name that differs only in case from an existing one.
      */
     static Stream<Namesakes> of(Cell cell) {
         var isMeant = !cell.action().steps().contains(Action.done("queue create QUEUE"))
@@ -52,7 +53,7 @@ record Namesakes(String name, MessageState state) {
         }
     }
 
-    /** Checks that they have what they had, and take what they took. */
+    /** Checks that the destinations still have their messages and still accept the same messages as before. */
     void check(Clients clients, Findings findings) throws JMSException {
         compare(clients, findings, sent());
         publish(clients, MessageState.WAITING, List.of(LARGE));

@@ -9,12 +9,12 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The tests of one class share a node; the clients of each end with it. */
+/** The base class for test classes whose tests share one node. The clients that a test opens are closed after it. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class OnSharedNode {
     SharedNode shared;
 
-    /** The node's {@code broker.xml}, made from that of a new home. */
+    /** Returns the node's {@code broker.xml}, given that of a new instance directory. */
     String brokerXml(String usual) {
         return usual;
     }

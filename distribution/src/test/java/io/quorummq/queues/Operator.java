@@ -35,18 +35,18 @@ import java.util.concurrent.Semaphore;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 
-/** Somebody who types commands, and a program that calls the CMQ API; one thing at a time. */
+/** Simulates an operator who runs commands and calls the CMQ API. Not thread-safe. */
 final class Operator {
-    /** A leader runs only so many moves at once. */
+    /** Limits concurrent moves, because a leader runs only a limited number at once. */
     private static final Semaphore MOVES = new Semaphore(8);
 
     private final TestNode node;
     private final CmqClient cmq;
     private final SecureRandom random = new SecureRandom();
     private final StringWriter err = new StringWriter();
-    /** To make one takes longer than most commands. */
+    /** Reused, because creating a command line takes longer than most commands. */
     private final CommandLine line;
-    /** By their parameters, as the last receive gave them. */
+    /** The receipt handles of the last receive, keyed by parameter name. */
     private Map<String, String> handles = Map.of();
 
     Operator(TestNode node, CmqClient cmq) {
@@ -74,7 +74,7 @@ final class Operator {
         return new CmqCommands(Map.of(), node.home().directory(), node, random);
     }
 
-    /** Fails if a step ends in another way than it should. */
+    /** Performs the action's steps, and fails if a step has an unexpected outcome. */
     void perform(Action action, String name) {
         var permits = action.steps().stream().anyMatch(step -> step.words().matches("queue (move|purge) .*")) ? 1 : 0;
         MOVES.acquireUninterruptibly(permits);
@@ -97,7 +97,7 @@ final class Operator {
         }
     }
 
-    /** What is told on stderr; empty when it is done. */
+    /** Runs a command and returns its exit code and stderr, or an empty string on success. */
     String type(List<String> words) {
         err.getBuffer().setLength(0);
         var code = line.execute(Stream.concat(
@@ -107,7 +107,7 @@ final class Operator {
         return code == 0 ? "" : "exit code " + code + ", " + err;
     }
 
-    /** Why it is refused; empty when it is done. */
+    /** Calls a CMQ action and returns the error, or an empty string on success. */
     private String call(List<String> words) {
         var parameters = new HashMap<String, String>();
         for (var word : words.subList(1, words.size())) {

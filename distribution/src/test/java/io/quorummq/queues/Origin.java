@@ -3,20 +3,20 @@ package io.quorummq.queues;
 
 import java.util.Map;
 
-/** Who made a queue. */
+/** The way in which a queue was created. */
 enum Origin {
     CMQ {
         @Override
         void make(Clients clients, String queue) {
-            // keeps the messages of the table: ten days old, and large
+            // These attributes allow the test messages, which may be ten days old or large.
             clients.cmq()
                     .createQueue(queue, Map.of("msgRetentionSeconds", "1296000", "maxMsgSize", "1048576"))
                     .join();
         }
     },
-    /** The first sender of the core protocol. */
+    /** Auto-created by the first Core producer. */
     CORE,
-    /** The first sender of Qpid JMS. */
+    /** Auto-created by the first Qpid JMS producer. */
     QPID {
         @Override
         JmsClient jms(Clients clients) {
@@ -30,10 +30,10 @@ enum Origin {
         }
     };
 
-    /** Makes it, unless it is there or comes with its first message. */
+    /** Creates the queue, unless it already exists or is auto-created with its first message. */
     void make(Clients clients, String queue) {}
 
-    /** What JMS applications of such a queue use. */
+    /** Returns the JMS client that applications use for such a queue. */
     JmsClient jms(Clients clients) {
         return clients.core();
     }

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A user with few permissions cannot take the half messages, queue names or client ids of others. */
+/** Tests that a user with few permissions cannot take over the half messages, queue names or client IDs of others. */
 @Tag("slow")
 final class OwnershipTest extends OnSharedNode {
     private static final String SETTINGS = """
@@ -106,7 +106,7 @@ final class OwnershipTest extends OnSharedNode {
         assertThatThrownBy(() -> step(other, "rollback", "first")).hasMessageContaining("10770");
         step(other, "prepare", "second");
 
-        // The first is due earlier, so it has been skipped by the time the second is asked about twice.
+        // The first message is due earlier, so it has been skipped by the time the second has been queried twice.
         for (var i = 0; i < 2; i++) {
             assertThat(ofOther.receive(PATIENCE).getStringProperty("CMQ_TRANSACTION_ID"))
                     .isEqualTo("second");

@@ -69,7 +69,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What {@code <security-settings>} forbid is forbidden to every client, on one node that speaks all protocols. */
+/** Tests that {@code <security-settings>} are enforced for every client, on one node that serves all protocols. */
 @Isolated("reads the log")
 @Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -77,7 +77,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class PermissionsTest {
     private static final String KEY = "key";
     private static final long PATIENCE = 10_000;
-    /** The log takes few refusals a minute. */
+    /**
+     * The order of the tests that check the log. They run first because only a few rejections are logged per minute.
+     */
     private static final int WHILE_THERE_IS_ROOM = 1;
 
     private static final String SETTINGS = """
@@ -130,7 +132,7 @@ final class PermissionsTest {
         }
     }
 
-    /** As {@code artemis user add} does. */
+    /** Writes the user files as {@code artemis user add} does. */
     private static void writeArtemisUsers(Path etc) {
         try {
             var hash = PasswordMaskingUtil.getHashProcessor().hash(KEY);
@@ -260,7 +262,7 @@ final class PermissionsTest {
         assertThat(call("queues", policy)).isEqualTo("0");
     }
 
-    /** Those that take part in distributed transactions. */
+    /** The clients that support distributed transactions. */
     private enum Xa {
         CORE {
             @Override
@@ -565,7 +567,7 @@ final class PermissionsTest {
         assertThat(log.lines()).singleElement().asString().contains("consume on address news.secret");
     }
 
-    /** Answers SUBSCRIBE's return code. */
+    /** Subscribes over MQTT and returns the return code of the SUBACK. */
     private int subscribe(String user, String topic) throws IOException {
         try (var socket = new Socket(InetAddress.getLoopbackAddress(), node.port(Port.CORE))) {
             socket.setSoTimeout(20_000);
@@ -593,7 +595,7 @@ final class PermissionsTest {
                     .startsWith("CONNECTED");
         }
 
-        /** The frame that answers this one. */
+        /** Sends a frame and returns the response frame. */
         String say(String frame) throws IOException {
             socket.getOutputStream().write((frame + "\n\n\0").getBytes(ISO_8859_1));
             var answer = new StringBuilder();
@@ -630,7 +632,7 @@ final class PermissionsTest {
         }
     }
 
-    /** CMQ's code, and its module code if it refuses. */
+    /** Calls a CMQ action and returns its code, followed by the module code if the call is rejected. */
     private String call(String who, String call) {
         var words = call.split(" ", -1);
         var parameters = new HashMap<String, String>();

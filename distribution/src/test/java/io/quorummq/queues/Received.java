@@ -9,13 +9,16 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A message as a client got it at last, and how often it was handed out by then. */
+/** A message as a client finally received it, with its delivery count at that time. */
 record Received(String text, int attempts) {
     private static final Duration PATIENCE = Duration.ofSeconds(10);
     private static final int BATCH = 16;
     private static final int SHOWN = 60;
 
-    /** All messages of a queue, by a client of its origin; waits for so many, and looks whether there are more. */
+    /**
+     * Receives all messages of a queue with the client that matches its origin. Waits for the expected number and then
+     * checks for more.
+     */
     static List<Received> all(Clients clients, Origin origin, String queue, int expected) throws JMSException {
         if (origin == Origin.CMQ) {
             return overCmq(clients, queue, expected);
@@ -26,7 +29,7 @@ record Received(String text, int attempts) {
         }
     }
 
-    /** All messages of a durable subscription. */
+    /** Receives all messages of a durable subscription. */
     static List<Received> ofSubscription(Clients clients, String topic, int expected) throws JMSException {
         try (Session session = clients.core().session();
                 var consumer = session.createSharedDurableConsumer(session.createTopic(topic), topic + "-subscriber")) {

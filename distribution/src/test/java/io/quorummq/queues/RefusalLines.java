@@ -11,7 +11,7 @@ import org.apache.logging.log4j.core.Logger;
 import org.apache.logging.log4j.core.appender.AbstractAppender;
 import org.apache.logging.log4j.core.config.Property;
 
-/** What the log says of operations that roles did not allow. */
+/** Captures the log lines about operations that were denied for lack of a permission. */
 final class RefusalLines implements AutoCloseable {
     private final List<String> lines = new CopyOnWriteArrayList<>();
     private final Logger logger = (Logger) LogManager.getLogger(Refusals.class);
@@ -19,7 +19,7 @@ final class RefusalLines implements AutoCloseable {
         @Override
         public void append(LogEvent event) {
             var line = event.getMessage().getFormattedMessage();
-            // other tests of this process have logins refused
+            // Other tests in this process cause rejected logins, which use the same logger.
             if (line.startsWith("Operation of")) {
                 lines.add(event.getLevel() + " " + line);
             }

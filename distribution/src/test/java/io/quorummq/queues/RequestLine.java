@@ -6,7 +6,7 @@ import io.quorummq.cmqclient.CmqReply;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** A request as one writes it down: the action, then its parameters as NAME=VALUE. */
+/** A CMQ request written as one line: the action, followed by its parameters as NAME=VALUE. */
 record RequestLine(String text) {
     CmqReply by(CmqClient cmq) {
         var words = List.of(text.split(" "));

@@ -19,7 +19,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The resource limits of a node, as {@code broker.xml} sets them and as OpenWire clients, the CMQ API and the metrics show them. */
+/**
+ * Tests the resource limits of a node that {@code broker.xml} sets, as seen by OpenWire clients, the CMQ API and the
+ * metrics.
+ */
 @Timeout(120)
 final class ResourceLimitsTest {
     private static final String PLUGIN = """

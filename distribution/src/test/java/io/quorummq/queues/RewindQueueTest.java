@@ -17,7 +17,7 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** CMQ's RewindQueue on a node as an operator runs it. */
+/** Tests CMQ's RewindQueue action on a complete node. */
 class RewindQueueTest {
     @Test
     void whatWasDeletedComesAgain(@TempDir Path directory) throws Exception {

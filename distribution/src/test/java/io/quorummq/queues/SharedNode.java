@@ -29,7 +29,7 @@ import java.util.stream.Collectors;
 import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
 import org.apache.qpid.jms.JmsConnectionFactory;
 
-/** A node for tests that each have tenants of their own. */
+/** A node that is shared by tests that each use their own tenants. */
 final class SharedNode implements AutoCloseable {
     static final String KEY = "key";
     static final long PATIENCE = 20_000;
@@ -38,7 +38,7 @@ final class SharedNode implements AutoCloseable {
     private final AtomicInteger numbers = new AtomicInteger();
     private final Deque<AutoCloseable> opened = new ConcurrentLinkedDeque<>();
 
-    /** The clients of JMS. */
+    /** The JMS client libraries. */
     enum Jms {
         AMQP,
         CORE,
@@ -53,7 +53,7 @@ final class SharedNode implements AutoCloseable {
                         .replace("protocols=CORE,AMQP;", "protocols=CORE,AMQP,STOMP,MQTT,OPENWIRE;"));
     }
 
-    /** What a command of the operator says on stderr. */
+    /** Runs an operator command and returns its error output, or an empty string on success. */
     String refusalOf(String words) {
         try (var cmq = node.cmq()) {
             return new Operator(node, cmq).type(List.of(words.split(" ")));
@@ -64,7 +64,7 @@ final class SharedNode implements AutoCloseable {
         assertThat(refusalOf(words)).isEmpty();
     }
 
-    /** A new tenant with these limits, and a credential for it. */
+    /** Creates a tenant with the given limits and returns a user of that tenant. */
     User tenant(String limits) {
         var name = "t" + numbers.incrementAndGet();
         command("tenant create " + name + " " + limits);
@@ -77,7 +77,7 @@ final class SharedNode implements AutoCloseable {
         return new User(tenant, id);
     }
 
-    /** Of the next message. */
+    /** Receives the next message and returns its text. */
     static String text(MessageConsumer consumer) throws JMSException {
         return ((TextMessage) consumer.receive(PATIENCE)).getText();
     }
@@ -106,7 +106,11 @@ final class SharedNode implements AutoCloseable {
             return tenant + "." + name;
         }
 
-        /** @param words an action, and its parameters as {@code name=value} */
+        /**
+         * Calls a CMQ action as this user.
+         *
+         * @param words the action, followed by its parameters as {@code name=value}
+         */
         Row call(String words) {
             var all = List.of(words.split(" "));
             try (var cmq = CmqClient.blocking(
@@ -123,7 +127,7 @@ final class SharedNode implements AutoCloseable {
             }
         }
 
-        /** {@code 4440/10100}, or {@code ok}. */
+        /** Calls a CMQ action and returns {@code ok} or the error codes, such as {@code 4440/10100}. */
         String outcome(String words) {
             try {
                 call(words);

@@ -22,7 +22,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** STOMP clients lose nothing silently. The node has the {@code broker.xml} of a new instance. */
+/**
+ * Tests that STOMP clients never lose messages silently. The node uses the {@code broker.xml} of a new instance
+ * directory.
+ */
 final class StompTest {
     private static SharedNode shared;
     private static SharedNode.User user;
@@ -32,7 +35,7 @@ final class StompTest {
     private final String queue = "destination:/queue/" + name;
     private final String topic = "destination:/topic/" + name;
 
-    /** The AMQP port stands for an existing configuration, which has no prefixes. */
+    /** Starts the node. The AMQP port represents an existing configuration, which has no prefixes. */
     @BeforeAll
     static void start(@TempDir Path directory) throws IOException {
         shared = new SharedNode(directory, xml -> xml.replace("protocols=AMQP;", "protocols=AMQP,STOMP;"));
@@ -75,7 +78,7 @@ final class StompTest {
         return client;
     }
 
-    /** Takes all messages of a queue whose consumers are gone, up to one that is sent now. */
+    /** Sends an end marker to a queue that has no other consumers, and receives all messages before that marker. */
     private List<String> drain(String destination) throws Exception {
         var client = subscribed(destination);
         client.send(destination, "end");
@@ -121,7 +124,7 @@ final class StompTest {
         assertThat(drain(queue)).containsExactly("a", "b", "c");
     }
 
-    /** With {@code rewindSeconds}, the messages are paged. */
+    /** Runs with and without {@code rewindSeconds}, which causes the messages to be paged. */
     @ParameterizedTest
     @ValueSource(ints = {0, 600})
     void aMessageThatIsNackedTooOftenIsDeadLettered(int rewindSeconds) throws Exception {
@@ -182,7 +185,7 @@ final class StompTest {
         assertError(connect().request("SEND transaction:typo " + queue, "x"), "Transaction typo is not open");
     }
 
-    /** Version 1.2 closes the connection after an error; 1.1 does not. */
+    /** Covers both versions, because 1.2 closes the connection after an error and 1.1 does not. */
     @ParameterizedTest
     @ValueSource(strings = {"1.1", "1.2"})
     void aTransactionWithARejectedFrameStoresNothing(String version) throws Exception {

@@ -12,7 +12,10 @@ import java.util.List;
 import org.apache.activemq.transport.stomp.StompConnection;
 import org.apache.activemq.transport.stomp.StompFrame;
 
-/** The STOMP client of ActiveMQ Classic, with frames written as one line: the command, then headers, separated by spaces. */
+/**
+ * Wraps the STOMP client of ActiveMQ Classic. Frames are written as one line, with the command and the headers
+ * separated by spaces.
+ */
 public final class StompTestClient implements AutoCloseable {
     private final StompConnection connection = new StompConnection();
     private final Deque<StompFrame> messages = new ArrayDeque<>();
@@ -21,7 +24,7 @@ public final class StompTestClient implements AutoCloseable {
         connection.open("127.0.0.1", port);
     }
 
-    /** Returns the broker's response. */
+    /** Sends a CONNECT frame and returns the broker's response. */
     StompFrame connect(String user, String version, String headers) throws Exception {
         return connect(new Credential(user, SharedNode.KEY), version, headers);
     }
@@ -68,7 +71,7 @@ public final class StompTestClient implements AutoCloseable {
         assertThat(response.getAction()).as(response.toString()).isEqualTo("RECEIPT");
     }
 
-    /** The next frame that is not a message. */
+    /** Returns the next frame that is not a MESSAGE frame. */
     StompFrame response() throws Exception {
         var frame = next();
         for (; frame.getAction().equals("MESSAGE"); frame = next()) {
@@ -95,7 +98,7 @@ public final class StompTestClient implements AutoCloseable {
         return receive(count).stream().map(StompFrame::getBody).toList();
     }
 
-    /** The headers by which an ACK or NACK frame names this message. */
+    /** Returns the headers with which an ACK or NACK frame identifies this message. */
     public static String naming(StompFrame message) {
         var headers = message.getHeaders();
         return headers.containsKey("ack")

@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** What {@code broker.xml} says of the queues of the table. */
+/** Adds the queues and address settings of the test matrix to {@code broker.xml}. */
 record TableConfiguration(List<Cell> cells) {
     private static final String QUEUE = "<address name=\"%s\"><anycast><queue name=\"%<s\"/></anycast></address>";
-    /** An address keeps its first message in memory in any case. */
+    /** The address setting that forces paging. An address always keeps its first message in memory. */
     private static final String PAGES =
             "<address-setting match=\"%s\"><max-size-messages>1</max-size-messages></address-setting>";
 

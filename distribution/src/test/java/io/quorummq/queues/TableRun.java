@@ -13,13 +13,16 @@ import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** All cases of the table on one node: messages are sent, somebody acts, the node is restarted, and clients count. */
+/**
+ * Runs all cases of the test matrix on one node. It sends the messages, performs the actions, restarts the node, and
+ * then checks the messages that clients receive.
+ */
 final class TableRun {
     private static final Logger LOG = LoggerFactory.getLogger(TableRun.class);
     private static final int THREADS = 24;
 
     private final List<Cell> cells;
-    /** Whether clients were told that their messages are stored. */
+    /** For each case, whether the clients' messages were confirmed as stored. */
     private final Map<Cell, Boolean> stored = new ConcurrentHashMap<>();
 
     private final Findings findings = new Findings();
@@ -28,7 +31,7 @@ final class TableRun {
         this.cells = cells;
     }
 
-    /** Where the table does not hold. */
+    /** Runs all cases and returns the mismatches. */
     List<String> in(Path directory) throws Exception {
         try (var node = new TestNode(directory, new TableConfiguration(cells)::addTo)) {
             try (var clients = Clients.of(node)) {
@@ -74,7 +77,7 @@ final class TableRun {
 
     private void count(Clients clients, Cell cell) throws Exception {
         if (!stored.containsKey(cell)) {
-            return; // and is a finding
+            return; // The failure of this case has already been recorded.
         }
         var left = cell.left(stored.getOrDefault(cell, false));
         if (cell.isDeleted() && left.isEmpty()) {

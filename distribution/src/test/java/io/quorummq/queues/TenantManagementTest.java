@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Dead letters, clients and definitions of a tenant, and its end. */
+/** Tests the management of a tenant's dead letters, clients and definitions, and the deletion of a tenant. */
 @Tag("slow")
 final class TenantManagementTest extends OnSharedNode {
     @Test

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Metrics name a tenant and its queues to that tenant and to operators alone. */
+/** Tests that the metrics of a tenant and its queues are visible only to that tenant and to operators. */
 @Tag("slow")
 final class TenantMetricsTest {
     private static final String ADMIN_PLUGIN = "io.quorummq.admin.AdminPlugin\">";

@@ -19,7 +19,7 @@ import org.apache.activemq.artemis.api.core.client.ActiveMQClient;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Roles count within a tenant, and reach no other. */
+/** Tests that roles apply within a tenant and grant nothing in other tenants. */
 @Tag("slow")
 final class TenantRolesTest extends OnSharedNode {
     @Test

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Two tenants with the same names see nothing of each other. */
+/** Tests that two tenants that use the same names are isolated from each other. */
 @Tag("slow")
 final class TenantsTest extends OnSharedNode {
     @Test
@@ -314,7 +314,10 @@ final class TenantsTest extends OnSharedNode {
         assertThat(user.list("DescribeQueues", "queueList", "queueName")).containsExactly("DLQ", "ExpiryQueue");
     }
 
-    /** Clients differ in whether they hear of a refusal; what counts is that it has no effect. */
+    /**
+     * Runs the operation and ignores any failure. Not every client is notified of a rejection; what matters is that the
+     * operation has no effect.
+     */
     private static void attempt(ThrowingCallable deed) {
         var unused = catchThrowable(deed);
     }

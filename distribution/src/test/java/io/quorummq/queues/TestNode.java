@@ -31,13 +31,14 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** A whole node in this process, by a clock that is put forward while it is down. */
+/** A complete node that runs in this process, with a clock that can be advanced while the node is stopped. */
 public final class TestNode implements AutoCloseable, InstantSource {
     public static final Credential CREDENTIAL = new Credential("AKIDqueues", "secretKeyForTests");
 
     /**
-     * The ports of all nodes in this process, beginning with the fixed ones of the old releases' stored homes. A port that is free
-     * now may belong to a node that is restarting, or to one that opens it only when it becomes the leader.
+     * The ports of all nodes in this process, initially the fixed ports of the stored instance directories of old
+     * releases. A port that is free now may belong to a node that is restarting, or to one that opens it only when it
+     * becomes the leader.
      */
     private static final Set<Integer> CLAIMED_PORTS = IntStream.of(3900, 3901, 3902, 3910, 3911, 3912)
             .flatMap(TestNode::portsAt)
@@ -50,7 +51,7 @@ public final class TestNode implements AutoCloseable, InstantSource {
     private volatile Duration ahead = Duration.ZERO;
     private Node node;
 
-    /** Starts one on a new home in this directory, whose {@code broker.xml} is changed first. */
+    /** Creates an instance directory in the given directory, modifies its {@code broker.xml} and starts the node. */
     public TestNode(Path directory, UnaryOperator<String> brokerXml) throws IOException {
         portOffset = claimPorts(random);
         var credential =
@@ -83,20 +84,20 @@ public final class TestNode implements AutoCloseable, InstantSource {
         return made;
     }
 
-    /** Stops it, and starts it again when this time has passed. */
+    /** Stops the node, advances its clock by the given time and starts it again. */
     public void restartAfter(Duration time) {
         node.close();
         ahead = ahead.plus(time);
         node = started();
     }
 
-    /** The time by which the node goes. */
+    /** Returns the current time on the node's clock. */
     @Override
     public Instant instant() {
         return Instant.now().plus(ahead);
     }
 
-    /** How far the node's clock is ahead of the clients'. */
+    /** Returns how far the node's clock is ahead of the clients' clock. */
     Duration ahead() {
         return ahead;
     }
@@ -105,18 +106,18 @@ public final class TestNode implements AutoCloseable, InstantSource {
         return home;
     }
 
-    /** A client of its HTTP API, to be closed. */
+    /** Returns a client for the node's HTTP API. The caller must close it. */
     public CmqClient cmq() {
         return cmq(CREDENTIAL);
     }
 
-    /** The same for another caller. */
+    /** Returns a client for the node's HTTP API that uses the given credential. The caller must close it. */
     public CmqClient cmq(Credential caller) {
         return new CmqClient(
                 URI.create("http://127.0.0.1:" + port(Port.CMQ)), caller, CmqClientSettings.DEFAULT, this, random);
     }
 
-    /** The text of a {@code broker.xml} whose acceptor speaks OpenWire, too. */
+    /** Returns the text of a {@code broker.xml} with OpenWire added to its acceptor. */
     public static String withOpenWire(String xml) {
         return xml.replace("protocols=CORE,AMQP;", "protocols=CORE,AMQP,OPENWIRE;");
     }

@@ -41,7 +41,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What became of a message, as callers, operators and a collector of spans learn it from a node. */
+/** Tests message tracing on a node, as seen by API callers, operators and a span collector. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class TraceTest {
     private static final String USER = TestNode.CREDENTIAL.secretId();
@@ -286,7 +286,7 @@ final class TraceTest {
         return events(query);
     }
 
-    /** In small pages, so that every test goes from one to the next. */
+    /** Fetches the events in small pages, so that every test exercises pagination. */
     private List<Map<String, Object>> events(String query) {
         var events = new ArrayList<Map<String, Object>>();
         var cursor = "";

@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** A table of all that users do to queues: on queues of every origin, with messages in every state. */
+/**
+ * Tests of queue operations on a complete node, including a matrix of every user action on queues of every origin with
+ * messages in every state.
+ */
 @NullMarked
 package io.quorummq.queues;
 

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The JMS adapter against a real node, named second after a host where nobody listens. */
+/** Tests the JMS adapter against a real node, which the URL lists after a host on which nothing listens. */
 @Timeout(60)
 final class AdapterIT {
     private static final long SOON = 10_000;
@@ -62,7 +62,7 @@ final class AdapterIT {
     }
 
     @Test
-    @SuppressWarnings({"BanJNDI", "JdkObsolete"}) // the names are the test's own; JNDI asks for a Hashtable
+    @SuppressWarnings({"BanJNDI", "JdkObsolete"}) // The test defines the names itself, and JNDI requires a Hashtable.
     void namesAreLookedUpByJndi() throws Exception {
         var environment = new Hashtable<String, String>(Map.of(
                 Context.INITIAL_CONTEXT_FACTORY,

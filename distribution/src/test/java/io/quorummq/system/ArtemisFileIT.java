@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The {@code broker.xml} of an Artemis instance, unchanged, on machines of their own. */
+/** Tests the unchanged {@code broker.xml} of an Artemis instance on nodes that each have their own network. */
 @Tag("fault")
 class ArtemisFileIT {
     private static final Path FILE =

@@ -18,13 +18,16 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A backlog larger than the heaps costs disk, not memory; when it is drained, all nodes have both back. */
+/**
+ * Tests that a backlog larger than the heap uses disk rather than memory, and that all nodes release both when it is
+ * drained.
+ */
 @Tag("fault")
 final class BacklogIT {
     private static final Logger LOG = LoggerFactory.getLogger(BacklogIT.class);
     private static final String HEAP = "-Xmx128m";
     private static final int BYTES = 4000;
-    /** The full measure is {@code -Dquorummq.test.backlog=200000}. */
+    /** The size of the backlog. For the full-size run, use {@code -Dquorummq.test.backlog=200000}. */
     private static final int MESSAGES = Integer.getInteger("quorummq.test.backlog", 48_000);
 
     private static final Duration BACK_MAX = Duration.ofMinutes(2);
@@ -55,7 +58,10 @@ final class BacklogIT {
         });
     }
 
-    /** Fills a queue with so many messages, then drains it; the command fails if one is lost or comes twice. */
+    /**
+     * Fills a queue with the given number of messages and then drains it. The command fails if a message is lost or
+     * duplicated.
+     */
     private static void load(LocalCluster cluster, int messages) throws Exception {
         var leader = cluster.awaitLeader(TestCluster.PATIENCE);
         var outcome = leader.command(

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A backup that was taken while messages flowed is a whole cluster again, on machines that never saw the first. */
+/** Tests that a backup taken under load can be restored as a complete cluster on new nodes. */
 @Tag("fault")
 final class BackupIT {
     private static final int ACKNOWLEDGEMENTS = 300;
@@ -72,7 +72,7 @@ final class BackupIT {
         await().atMost(TestCluster.PATIENCE).until(() -> history.acknowledgements() >= count);
     }
 
-    /** The credentials are those of the backup. */
+    /** Drains the restored cluster, using the credentials from the backup. */
     private void drain(LocalCluster restored, Access before) throws Exception {
         var now = restored.access();
         try (var load = load(new Access(now.cmq(), now.core(), now.amqp(), before.credential()))) {

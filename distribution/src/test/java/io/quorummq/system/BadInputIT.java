@@ -19,12 +19,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What is wrong before a node runs is said in one line, and changes nothing. */
+/** Tests that an error that prevents a node from starting is reported in one line and changes nothing. */
 class BadInputIT {
     private static Path directory;
     private static Path home;
 
-    /** All tests share it: whatever is refused has changed nothing. */
+    /** Creates the instance directory that all tests share, which is safe because a rejected start changes nothing. */
     @BeforeAll
     static void createHome(@TempDir Path temporary) throws Exception {
         directory = temporary;
@@ -94,11 +94,11 @@ class BadInputIT {
         var outcome = Launcher.assembled(directory).run(words.toArray(String[]::new));
         assertThat(outcome.exitCode()).as(outcome.err()).isEqualTo(2);
         assertThat(outcome.err().lines()).singleElement().asString().contains(named);
-        // a slow machine says more than once that it starts
+        // On a slow machine, the node prints its startup message more than once.
         assertThat(outcome.out().lines()).isNotEmpty().allMatch(line -> line.startsWith("starting "));
     }
 
-    /** All files but the log, and the lock that shows that a node was here. */
+    /** Returns a fingerprint of every file except the logs and the lock file that a started node leaves behind. */
     private static Map<String, String> contents(Path home) throws IOException {
         var contents = new TreeMap<String, String>();
         try (var files = Files.walk(home)) {

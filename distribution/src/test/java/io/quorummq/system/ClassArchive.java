@@ -6,13 +6,13 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 
 /**
- * The class-data archive, which the launcher makes on demand. Without it each of hundreds of nodes takes twice the time of the processor
- * to start.
+ * Builds the class-data archive, which the launcher creates on demand. Without it, each of the hundreds of test nodes
+ * needs twice the CPU time to start.
  */
 final class ClassArchive {
     private ClassArchive() {}
 
-    /** Has it made where there is none; waits while another process does. */
+    /** Builds the archive if it does not exist, and waits if another process is building it. */
     static synchronized void makeFor(Path installation) {
         try {
             var process = new ProcessBuilder(

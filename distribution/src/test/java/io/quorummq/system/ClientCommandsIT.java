@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Commands that call a node get few jars from the launcher, and a class-data archive of their own. */
+/** Tests that the launcher gives client commands a minimal class path and their own class-data archive. */
 final class ClientCommandsIT {
     private static final String COMMANDS = """
         queue create q

@@ -27,20 +27,26 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One node's clock is an hour wrong: nothing comes early, nothing an hour late, whoever leads and whatever stops. */
+/**
+ * Tests that messages are neither early nor an hour late when one node's clock is off by an hour, regardless of which
+ * node is the leader and which nodes stop.
+ */
 @Tag("fault")
 final class ClockIT {
     private static final Duration HOUR = Duration.ofHours(1);
     private static final Duration PATIENCE = TestCluster.PATIENCE;
     private static final Duration POLL = Duration.ofMillis(100);
-    /** After a failover Artemis' client may wait ten seconds for an answer that was lost. */
+    /** The maximum lateness. After a failover, Artemis' client may wait ten seconds for a response that was lost. */
     private static final Duration LATE_MAX = Duration.ofSeconds(20);
 
     private static final Duration LEASE = Duration.ofSeconds(20);
-    /** Somebody asks for a leased message while the cluster is broken, stopped and started, which takes minutes on a busy machine. */
+    /**
+     * The maximum time to poll for a leased message while the cluster is disrupted, stopped and started, which takes
+     * minutes on a busy machine.
+     */
     private static final Duration ASKING_MAX = PATIENCE.multipliedBy(5);
 
-    /** The cluster's time may run a twentieth fast for a while after it was set right. */
+    /** The maximum earliness. The cluster clock may run 5% fast for a while after it was corrected. */
     private static final Duration EARLY_MAX = Duration.ofMillis(500);
 
     @Test
@@ -83,7 +89,7 @@ final class ClockIT {
                 new SplittableRandom(1));
     }
 
-    /** Leases a message, and has somebody ask for it from now on: how long it stayed away. */
+    /** Leases a message and polls for it in the background. The future yields how long the message stayed invisible. */
     private static Future<Duration> leaseEnd(LocalCluster cluster, String queue) throws Exception {
         try (var cmq = cluster.cmq(cluster.awaitLeader(PATIENCE))) {
             cmq.createQueue(queue, Map.of("visibilityTimeout", Long.toString(LEASE.toSeconds())))
@@ -123,7 +129,7 @@ final class ClockIT {
         awaitAhead(cluster, Map.of());
     }
 
-    /** The power fails everywhere, and when it is back the clock of one node is wrong. */
+    /** Simulates a power failure of all nodes, after which one node's clock is wrong. */
     private static void restartWith(LocalCluster cluster, LocalNode wrong, Duration ahead) throws Exception {
         cluster.killAll();
         wrong.clock().set(ahead);
@@ -132,7 +138,10 @@ final class ClockIT {
         assertThat(cluster.awaitOtherLeader(wrong, PATIENCE)).isNotEqualTo(wrong);
     }
 
-    /** Waits until every node knows the cluster's time, by which these are wrong and all others right. */
+    /**
+     * Waits until every node knows the cluster time, with the given nodes reporting their clock offsets and all others
+     * reporting none.
+     */
     private static void awaitAhead(LocalCluster cluster, Map<LocalNode, Duration> wrong) {
         await().atMost(PATIENCE).pollInterval(POLL).ignoreExceptions().untilAsserted(() -> {
             for (var node : cluster.nodes()) {

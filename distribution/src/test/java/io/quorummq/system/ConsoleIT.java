@@ -31,7 +31,10 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
 
-/** An operator's day in a browser, at a follower of three nodes. All tests share the cluster, which the last ones break. */
+/**
+ * Tests an operator's typical console tasks in a browser, on a follower of a three-node cluster. All tests share the
+ * cluster, and the last ones disrupt it.
+ */
 @Tag("fault")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("timing")
@@ -121,7 +124,10 @@ final class ConsoleIT {
                 .sees("Subscriptions made by CMQ");
     }
 
-    /** Until the rate has had some values; more of them for the pictures of the manual. */
+    /**
+     * Waits until the rate chart has shown several values, and for more of them when screenshots for the manual are
+     * taken.
+     */
     private static Browser watchCharts() {
         var wanted = System.getProperty("quorummq.screenshots") == null ? 2 : 12;
         var seen = new HashSet<String>();

@@ -12,7 +12,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The Dockerfile and the manifests of the tarball, as far as they can be run without Docker and Kubernetes. */
+/**
+ * Tests the Dockerfile and the Kubernetes manifests of the tarball, as far as that is possible without Docker and
+ * Kubernetes.
+ */
 @Tag("fault")
 final class ContainerIT {
     private static final String READY = "readinessProbe";

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** How often a message on a page was handed out is known exactly, however many leaders die in between. */
+/** Tests that the receive count of a paged message stays exact however many leaders fail in between. */
 @Tag("fault")
 final class CountFailoverIT {
     private static final int KILLS = 5;
@@ -57,9 +57,9 @@ final class CountFailoverIT {
     @TempDir
     Path directory;
 
-    /** Of each message of the queue, by its id. */
+    /** The deliveries of each message of the queue, keyed by message ID. */
     private final Map<String, Collection<ReceivedMessage>> received = new ConcurrentHashMap<>();
-    /** Calls whose answer was lost: each may have received up to a batch. */
+    /** The number of calls whose response was lost. Each may have received up to one batch. */
     private final AtomicInteger unknown = new AtomicInteger();
 
     @Test
@@ -134,7 +134,7 @@ final class CountFailoverIT {
         }
     }
 
-    /** At any node that runs, deleting nothing. */
+    /** Receives from any running node without deleting the messages. */
     private void receiveUntilInterrupted(Map<LocalNode, CmqClient> clients) {
         while (true) {
             for (var client : clients.entrySet()) {
@@ -177,7 +177,10 @@ final class CountFailoverIT {
         return received.values().stream().mapToInt(Collection::size).sum();
     }
 
-    /** Each delivery to JMS that was rolled back counts once, and the next one says so. */
+    /**
+     * Receives and rolls back all JMS messages, and checks that each earlier rollback has increased the delivery count
+     * by one.
+     */
     private static void rollBackAll(LocalCluster cluster, int delivery) throws JMSException {
         var access = cluster.access();
         rollBackAll(new ActiveMQConnectionFactory(access.coreUri()), access.credential(), CORE, delivery);
@@ -225,7 +228,10 @@ final class CountFailoverIT {
         assertThat(bodies).hasSize(MESSAGES);
     }
 
-    /** The count of a receive says which one it was: none came twice or beyond the last, and only lost answers lack. */
+    /**
+     * Asserts that no receive count of a message is repeated or above the maximum, and that counts are missing only for
+     * lost responses.
+     */
     private void assertExact() {
         var lacking = 0;
         for (var ofOne : received.values()) {

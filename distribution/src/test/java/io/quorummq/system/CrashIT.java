@@ -20,7 +20,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code kill -9} of the only node under load over all protocols, while nearly all of one queue is on pages, and none of others. */
+/**
+ * Tests {@code kill -9} of a single node under load over all protocols, while one queue is almost entirely paged and
+ * others are not paged at all.
+ */
 @Tag("fault")
 final class CrashIT {
     private static final int BACKLOG = 2000;
@@ -78,7 +81,7 @@ final class CrashIT {
         return node.metric("quorummq_queue_messages{queue=\"" + queue + "\",state=\"" + state + "\"}");
     }
 
-    /** Gives the only message of a queue that is made for it, received and not deleted. */
+    /** Creates a queue with one message and returns that message, received but not deleted. */
     private static ReceivedMessage lease(SingleNode node, String queue, Duration lease) throws Exception {
         try (var cmq = node.cmq()) {
             of(cmq.createQueue(queue, Map.of("visibilityTimeout", Long.toString(lease.toSeconds()))));
@@ -87,7 +90,7 @@ final class CrashIT {
         }
     }
 
-    /** What was leased is hidden still, and a handle of before deletes. */
+    /** Asserts that the leased message is still hidden and that its handle from before the crash still deletes it. */
     private static void assertHeld(SingleNode node, ReceivedMessage leased) throws Exception {
         try (var cmq = node.cmq()) {
             assertThat(of(cmq.receiveMessage(HELD, Duration.ZERO))).isEmpty();
@@ -95,7 +98,7 @@ final class CrashIT {
         }
     }
 
-    /** It comes again when its lease ends, and knows how often it came. */
+    /** Asserts that the message is redelivered when its lease ends, with the correct receive count. */
     private static void assertComesAgain(SingleNode node, ReceivedMessage leased) throws Exception {
         try (var cmq = node.cmq()) {
             var again = of(cmq.receiveMessage(LET_GO, WAIT)).orElseThrow();

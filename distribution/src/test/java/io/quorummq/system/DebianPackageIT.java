@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The life of the Debian package, by the real dpkg; a script stands in for the running systemd. */
+/** Tests the life cycle of the Debian package with the real dpkg. A script substitutes for the running systemd. */
 @Tag("fault")
 final class DebianPackageIT {
     private static final int CHANGED_ADMIN_PORT = 9191;
@@ -48,7 +48,7 @@ final class DebianPackageIT {
 
     private void packageFollowsDebianPolicy() throws Exception {
         assertThat(machine.run("dpkg-deb --field quorummq.deb Maintainer")).matches(".+ <\\S+@\\S+>");
-        // from the package, because dpkg may be configured not to install documents
+        // Reads the files from the package, because dpkg may be configured not to install documentation.
         machine.run("dpkg-deb --extract quorummq.deb files");
         assertThat(machine.run("cd files/usr/share/doc/quorummq; cat copyright; zcat changelog.gz NEWS.gz"))
                 .contains("common-licenses/Apache-2.0", "quorummq (", "# Changes");
@@ -74,7 +74,7 @@ final class DebianPackageIT {
     private void upgradeKeepsMessagesAndSettings() throws Exception {
         machine.run("echo QUORUMMQ_ADMIN_PORT=" + CHANGED_ADMIN_PORT + " >>/etc/default/quorummq");
 
-        // the layout of earlier packages, which owned a link in /etc
+        // Re-creates the layout of earlier packages, which owned a link in /etc.
         machine.run("""
                 echo '<!-- edited -->' >>/etc/quorummq/broker.xml
                 rm /var/lib/quorummq/node/etc

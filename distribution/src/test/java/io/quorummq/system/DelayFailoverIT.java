@@ -32,8 +32,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Delayed messages, of which memory holds a few only, come to clients of all protocols at their time and not before, over the deaths
- * of leaders and of the whole cluster, while they are sent and while they fall due. docs/bench.md has the command for a longer run.
+ * Tests that delayed messages, of which only a few fit in memory, reach clients of all protocols on time and never
+ * early. Leaders and the whole cluster are killed while the messages are sent and while they become due. docs/bench.md
+ * has the command for a longer run.
  */
 @Tag("fault")
 final class DelayFailoverIT {
@@ -46,7 +47,7 @@ final class DelayFailoverIT {
     private static final String HEAP = System.getProperty("quorummq.test.delay-heap", "256m");
     private static final int BODY_LENGTH = 1024;
     private static final int SENDERS_PER_PROTOCOL = 1;
-    /** So that nearly three quarters of all messages are delayed. */
+    /** Chosen so that nearly three quarters of all messages are delayed. */
     private static final int DELAYED_PER_PROTOCOL = 6;
 
     private static final long MEMORY_BYTES = Math.min(64L << 20, MESSAGES * 60L);
@@ -131,14 +132,17 @@ final class DelayFailoverIT {
         load.healed();
     }
 
-    /** On a slow machine, the last messages may already have been received during the previous failover. */
+    /**
+     * Waits until more messages have been received or all are due. On a slow machine, the last messages may already
+     * have been received during the previous failover.
+     */
     private void awaitMoreReceptions(Instant allDue) {
         var least = history.receptions() + MESSAGES / 100;
         await().atMost(PATIENCE)
                 .until(() -> history.receptions() >= least || Instant.now().isAfter(allDue));
     }
 
-    /** Waits as long as it grows. */
+    /** Waits for the count to reach the given value, for as long as it keeps growing. */
     private static void awaitCount(LongSupplier count, long least) {
         while (count.getAsLong() < least) {
             var before = count.getAsLong();
@@ -153,7 +157,10 @@ final class DelayFailoverIT {
         }
     }
 
-    /** What is due long after the test lay where it was all the time, is counted, and goes when it is told to. */
+    /**
+     * Asserts that the messages due long after the test are still delayed and counted, and that clearing the queue
+     * deletes them.
+     */
     private static void requireFarOnes(LocalCluster cluster) throws Exception {
         try (var cmq = cluster.cmq(cluster.awaitLeader(PATIENCE))) {
             assertThat(counts(cmq)).containsExactly(0L, 0L, (long) FAR_MESSAGES);

@@ -29,8 +29,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The disk of a real node is filled by somebody else while clients send. Below the first mark senders are refused and consumers go on;
- * at the end of the disk the node takes no part; all resumes by itself when there is room.
+ * Tests a real node whose disk is filled by another process while clients send. Below the free-space limit, producers
+ * are rejected and consumers continue. When the disk is completely full, the node stops participating. Everything
+ * resumes automatically when space is freed.
  */
 @Tag("fault")
 class DiskFullIT {
@@ -148,7 +149,7 @@ class DiskFullIT {
         return leased;
     }
 
-    /** Senders of all protocols write until they are refused, while the last byte goes. */
+    /** Fills the disk while producers of all protocols send until they are rejected. */
     private void fillUnderLoad(SingleNode node, CmqClient cmq, Connection core, Connection amqp) throws Exception {
         var senders = Map.of(
                 "http",

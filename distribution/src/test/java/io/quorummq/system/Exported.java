@@ -13,7 +13,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The metrics of a node with their labels, to hold queries against. */
+/** The metrics and labels that a node exports, against which PromQL queries are validated. */
 final class Exported {
     private static final Set<String> OF_PROMETHEUS = Set.of("job", "instance");
     private static final Set<String> OPERATORS = Set.of("and", "or", "unless");
@@ -23,7 +23,7 @@ final class Exported {
     private static final Pattern SELECTOR = Pattern.compile("\\b([a-z_]\\w*+)(?! *\\()(\\{[^}]*}|)");
     private static final Pattern SHOWN = Pattern.compile("\\{\\{ *(?:\\$labels\\.)?(\\w+)");
 
-    /** Of each metric: {@code label} and {@code label=value}. */
+    /** For each metric, its labels in the forms {@code label} and {@code label=value}. */
     private final Map<String, Set<String>> labels = new HashMap<>();
 
     Exported(String scraped) {
@@ -35,7 +35,10 @@ final class Exported {
         });
     }
 
-    /** What a PromQL query, and the text that is shown with its result, name but the node does not export. */
+    /**
+     * Returns the metrics and labels that a PromQL query or its display text refers to but that the node does not
+     * export.
+     */
     List<String> unknownIn(String query, String text) {
         var ofResult = new ArrayList<String>();
         GROUPING.matcher(query)

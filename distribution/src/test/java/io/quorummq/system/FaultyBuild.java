@@ -11,8 +11,8 @@ import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
 
 /**
- * The assembled product with a broker that breaks its promises when it is given {@link FaultyOrders}. The fault is in the broker's
- * process, in a jar that no build of the product contains.
+ * A copy of the assembled product whose broker violates its guarantees when it is given {@link FaultyOrders}. The
+ * faults run inside the broker's process and come from a JAR that is never part of a product build.
  */
 final class FaultyBuild {
     private static final String PLUGIN = "io.quorummq.core.artemis.FaultyPlugin";
@@ -23,7 +23,10 @@ final class FaultyBuild {
         this.directory = directory;
     }
 
-    /** Makes one in this directory, which does not exist yet. Without orders it does what the product does. */
+    /**
+     * Creates the build in the given directory, which must not exist yet. Without fault instructions it behaves like
+     * the product.
+     */
     static FaultyBuild in(Path directory) throws IOException {
         var assembled = Launcher.assembledDirectory();
         var build = new FaultyBuild(directory);
@@ -61,7 +64,7 @@ final class FaultyBuild {
         }
     }
 
-    /** The tests of this module, where the plugin's package holds nothing but the plugin. */
+    /** Returns the test classes of this module, in which the plugin's package contains only the plugin. */
     private static Path ownClasses() {
         try {
             var source = FaultyBuild.class.getProtectionDomain().getCodeSource();
@@ -75,7 +78,7 @@ final class FaultyBuild {
         return new Installation(directory);
     }
 
-    /** How a file of the product gets into the build. */
+    /** Copies or links a file of the product into the build. */
     private interface Taking {
         void take(Path file, Path own) throws IOException;
     }

@@ -31,8 +31,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The judge is judged: a broker that breaks a promise to one message among thousands is found out, each of the ways, and the
- * message is named; the same broker with the same load is acquitted when it behaves.
+ * Tests the checker itself. For each kind of violation, it must detect a broker that mishandles one message among
+ * thousands and identify that message. It must report nothing when the same broker behaves correctly under the same
+ * load.
  */
 @Tag("fault")
 class FaultyBuildIT {
@@ -43,7 +44,10 @@ class FaultyBuildIT {
     private static final Duration DRAIN_MAX = Duration.ofSeconds(60);
     private static final LoadSettings SETTINGS = LoadSettings.of(120, 400).withDelaysTo(15);
 
-    /** By order: what is found of its victim. What is there twice may be told by when the second one came. */
+    /**
+     * The violations expected for the affected message of each instruction. How a duplicate is classified can depend on
+     * when the second copy arrived.
+     */
     private static final Map<String, Set<Breach>> CRIMES = Map.ofEntries(
             Map.entry("drop torture-shared 50", Set.of(Breach.LOST)),
             Map.entry("revive torture-shared 60", Set.of(Breach.UNDONE, Breach.SHARED)),
@@ -91,7 +95,10 @@ class FaultyBuildIT {
         return result;
     }
 
-    /** What the judge says of a broker of this build that obeys these orders. */
+    /**
+     * Runs the load against a broker of this build with the given fault instructions, and returns the checker's
+     * verdict.
+     */
     private Verdict load(FaultyBuild build, FaultyOrders orders, Enough enough) throws Exception {
         var settings = ClusterSettings.plain(build.installation(), Files.createTempDirectory(directory, "node"))
                 .withJavaOptions(Launcher.SHORT_LIVED)
@@ -142,7 +149,7 @@ class FaultyBuildIT {
         assertThat(others).as("victims: " + victims).isEmpty();
     }
 
-    /** How long the load goes on. */
+    /** The condition that ends the load. */
     private interface Enough {
         boolean isReached(Load load) throws Exception;
     }

@@ -9,9 +9,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/** What the brokers of a {@link FaultyBuild} are to do, once in all of them together, and what they have done. */
+/**
+ * The faults that the brokers of a {@link FaultyBuild} are to inject, each once across all brokers, and the record of
+ * those already injected.
+ */
 final class FaultyOrders {
-    /** Names the file to a broker. */
+    /** The system property that tells a broker where the instruction file is. */
     static final String PROPERTY = "quorummq.faulty.orders";
 
     private final Path file;
@@ -20,23 +23,23 @@ final class FaultyOrders {
         this.file = file;
     }
 
-    /** Orders in a file that does not exist yet. */
+    /** Writes the instructions to a new file. */
     static FaultyOrders in(Path file, List<String> orders) throws IOException {
         Files.write(file, orders, UTF_8);
         return new FaultyOrders(file);
     }
 
-    /** Has a node obey them that is started with it. */
+    /** Returns the system property that makes a node follow these instructions. */
     Map<String, String> property() {
         return Map.of(PROPERTY, file.toString());
     }
 
-    /** How many were carried out. */
+    /** Returns the number of instructions that have been carried out. */
     int carriedOut() throws IOException {
         return confessions().size();
     }
 
-    /** The body of the message to which this was done. */
+    /** Returns the body of the message that the given instruction affected. */
     String victim(String order) throws IOException {
         var done = confessions();
         return done.stream()

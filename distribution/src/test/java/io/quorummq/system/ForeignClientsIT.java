@@ -29,8 +29,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Clients that know nothing of us share queues with CMQ users of a real node: javax.jms applications, Spring Boot
- * applications and an AMQP client that is no JMS client.
+ * Tests that third-party clients share queues with CMQ users on a real node: javax.jms applications, Spring Boot
+ * applications and a non-JMS AMQP client.
  */
 @Timeout(120)
 final class ForeignClientsIT {
@@ -98,7 +98,7 @@ final class ForeignClientsIT {
         }
     }
 
-    /** With the setting that docs/clients.md names. */
+    /** Uses the setting that docs/clients.md recommends. */
     @Test
     void aSpringBootApplicationReadsLargeMessagesByItsTemplate() throws Exception {
         var program = ForeignProgram.compiled("spring-boot", directory, adapter());
@@ -110,7 +110,10 @@ final class ForeignClientsIT {
         assertThat(outcome.out()).contains("read 200000", "read 2000000", "read 7900000");
     }
 
-    /** AMQP senders that do not ask for durability get it; else "accepted" would mean "until the next crash". */
+    /**
+     * AMQP messages are stored durably even if the sender does not request it. Otherwise, an accepted message could be
+     * lost in the next crash.
+     */
     @Test
     void whatAnAmqpClientGotAcceptedIsThereAfterAKill() throws Exception {
         try (var client = Client.create();
@@ -179,7 +182,7 @@ final class ForeignClientsIT {
         }
     }
 
-    /** Receives and deletes so many messages, and assures that no more are there. */
+    /** Receives and deletes the given number of messages, and asserts that no more are available. */
     private static List<String> received(CmqClient cmq, String queue, int messages) throws Exception {
         var bodies = new ArrayList<String>();
         while (bodies.size() < messages) {

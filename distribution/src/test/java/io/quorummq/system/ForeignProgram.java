@@ -13,8 +13,8 @@ import java.util.stream.Collectors;
 import javax.tools.ToolProvider;
 
 /**
- * A program of {@code src/test/clients}: written as users write theirs, on a class path of its own, which the build puts
- * into {@code target/clients}, and run in a process of its own.
+ * A client program from {@code src/test/clients}, written as a user would write it. It runs in a separate process with
+ * its own class path, which the build puts into {@code target/clients}.
  */
 final class ForeignProgram {
     private static final Duration TIME_MAX = Duration.ofSeconds(60);
@@ -27,7 +27,7 @@ final class ForeignProgram {
         this.classPath = classPath;
     }
 
-    /** Compiles the directory's sources against its jars and these further ones. */
+    /** Compiles the directory's sources against its JAR files and the additional ones given. */
     static ForeignProgram compiled(String directory, Path scratch, Path... furtherJars) throws IOException {
         var jars = new ArrayList<>(List.of(furtherJars));
         jars.addAll(files(Path.of("src", "test", "clients", directory, "target", "class-path"), ".jar"));
@@ -42,7 +42,7 @@ final class ForeignProgram {
         return new ForeignProgram(scratch, classes + File.pathSeparator + classPath);
     }
 
-    /** Runs a main class to its end. */
+    /** Runs a main class and waits for it to exit. */
     Outcome run(List<String> options, String mainClass, String... arguments) throws Exception {
         var words = new ArrayList<String>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),

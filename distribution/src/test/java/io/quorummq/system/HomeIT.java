@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** How a home is made, configured, started and stopped, through the launcher. */
+/** Tests creating, configuring, starting and stopping an instance through the launcher script. */
 final class HomeIT {
     @TempDir
     private Path directory;
@@ -59,7 +59,7 @@ final class HomeIT {
                 .contains("Serving CMQ at");
     }
 
-    /** Its launcher names the installation that made it, which is gone. */
+    /** The instance's launcher refers to the installation that created it, which no longer exists. */
     @Test
     void anInstanceOfTheOldReleaseGoesOnWithTheInstallationThatIsNamed() throws Exception {
         OldFiles.LEVEL_1.unpack("one-node", directory);
@@ -71,7 +71,7 @@ final class HomeIT {
         var installation = Launcher.assembledDirectory().toString();
         var found = launcher.with(Map.of("QUORUMMQ_INSTALLATION", installation));
         try (var node = RunningNode.start(found, directory)) {
-            // of a queue without retention: the stored messages grow older with every day
+            // Use a queue without a retention limit, because the stored messages get older every day.
             assertThat(found.run("receive", "bodies-core").out()).contains("text");
             assertThat(node.stop()).isZero();
         }

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The Dockerfile, carried out on a sandbox in the place of its base image. */
+/** Simulates a container image by executing the Dockerfile in a sandbox, which stands in for the base image. */
 record Image(Map<String, String> settings) {
     static Image build(Sandbox machine) throws Exception {
         var settings = new HashMap<String, String>();
@@ -29,7 +29,7 @@ record Image(Map<String, String> settings) {
         return new Image(settings);
     }
 
-    /** The command line that runs a command as the image's user, in its environment. */
+    /** Returns the command line that runs a command as the image's user and with its environment. */
     String inside(String command) {
         var user = settings.get("USER").split(":", 2);
         return "setpriv --reuid %s --regid %s --clear-groups --no-new-privs env -C / %s %s"

@@ -25,11 +25,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A cluster that begins with what an Artemis broker left keeps it as it keeps its own messages. */
+/** Tests that messages imported from an Artemis broker have the same guarantees as the cluster's own messages. */
 @Tag("fault")
 final class ImportIT {
     private static final long RECEIVE_MILLIS = 60_000;
-    /** The old broker had them in memory. */
+    /** The metric for delayed messages stored on disk. The old broker kept these messages in memory. */
     private static final String DELAYED_ON_DISK = "quorummq_delayed_messages{horizon=\"later\"}";
 
     @TempDir
@@ -84,7 +84,7 @@ final class ImportIT {
         return connection;
     }
 
-    /** Receives so many, and makes sure that there are no more. */
+    /** Receives the given number of messages and then any that remain, and returns their numbers. */
     private static List<Integer> numbers(Connection connection, String queue, int count) throws JMSException {
         try (var session = connection.createSession(true, Session.SESSION_TRANSACTED);
                 var consumer = session.createConsumer(session.createQueue(queue))) {

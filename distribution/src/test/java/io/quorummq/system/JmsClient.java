@@ -4,7 +4,7 @@ package io.quorummq.system;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 
-/** The JMS clients of a node. */
+/** The JMS client libraries with which tests connect to a node. */
 enum JmsClient {
     /** The Artemis JMS client, over the core protocol. */
     CORE {
@@ -21,6 +21,6 @@ enum JmsClient {
         }
     };
 
-    /** A started connection. */
+    /** Returns a started connection. */
     abstract Connection connect(SingleNode node) throws JMSException;
 }

@@ -17,11 +17,14 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** Runs commands of the assembled product as a user would, in a working directory of their own. */
+/** Runs commands of the assembled product as a user would, in a dedicated working directory. */
 final class Launcher {
     private static final Duration TIME_MAX = Duration.ofMinutes(3);
     private static final String JAVA_OPTIONS = "QUORUMMQ_JAVA_OPTS";
-    /** These processes live for moments: the optimizing compiler and bytecode verification would take most of their time. */
+    /**
+     * JVM options for short-lived processes, which would otherwise spend most of their time in the optimizing compiler
+     * and in bytecode verification.
+     */
     static final String SHORT_LIVED = System.getProperty(
             "quorummq.test.java-options",
             "-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote");
@@ -36,12 +39,12 @@ final class Launcher {
         this.environment = environment;
     }
 
-    /** The launcher of the directory that the build has assembled. */
+    /** Returns the launcher of the distribution that the build has assembled. */
     static Launcher assembled(Path workingDirectory) {
         return of(assembledDirectory().resolve("bin/quorummq"), workingDirectory);
     }
 
-    /** The directory that the build has assembled. */
+    /** Returns the distribution directory that the build has assembled. */
     static Path assembledDirectory() {
         return Assembled.DIRECTORY;
     }
@@ -54,7 +57,7 @@ final class Launcher {
         return new Launcher(command, workingDirectory, more);
     }
 
-    /** Starts a command whose output goes to two files. */
+    /** Starts a command and redirects its stdout and stderr to two files. */
     Process start(Path out, Path err, List<String> arguments) throws IOException {
         return builder(arguments)
                 .redirectOutput(out.toFile())
@@ -73,17 +76,17 @@ final class Launcher {
         return builder;
     }
 
-    /** Runs a command to its end. */
+    /** Runs a command and waits for it to exit. */
     Outcome run(String... arguments) throws Exception {
         return run(TIME_MAX, arguments);
     }
 
-    /** The same, for one that may take this long. */
+    /** Runs a command and waits up to the given time for it to exit. */
     Outcome run(Duration timeMax, String... arguments) throws Exception {
         return run(builder(List.of(arguments)), workingDirectory, timeMax);
     }
 
-    /** Runs any program to its end. */
+    /** Runs an arbitrary program and waits for it to exit. */
     static Outcome run(ProcessBuilder program, Path scratch, Duration timeMax) throws Exception {
         var out = Files.createTempFile(scratch, "out", ".txt");
         var err = Files.createTempFile(scratch, "err", ".txt");
@@ -98,7 +101,7 @@ final class Launcher {
         return new Outcome(process.exitValue(), Files.readString(out, UTF_8), Files.readString(err, UTF_8));
     }
 
-    /** Options that put all ports of a node where nobody listens. */
+    /** Returns options that assign a free port to each of a node's ports. */
     static List<String> freePorts() throws IOException {
         var offset = FreePorts.offset(1, new Random());
         return Stream.of(Port.values())
@@ -106,7 +109,7 @@ final class Launcher {
                 .toList();
     }
 
-    /** Its class-data archive is looked for once. */
+    /** Holds the distribution directory and ensures, only once, that its class-data archive exists. */
     private static final class Assembled {
         private static final Path DIRECTORY = Path.of(System.getProperty("quorummq.distribution", "target/quorummq"))
                 .toAbsolutePath();

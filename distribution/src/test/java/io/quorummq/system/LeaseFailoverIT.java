@@ -33,11 +33,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a client was promised for a time, or for once, holds over the death of the leader. All tests share one cluster. */
+/** Tests that time-based guarantees and deduplication survive a leader failure. All tests share one cluster. */
 @Tag("fault")
 final class LeaseFailoverIT {
     private static final int CALL_SECONDS_MAX = 30;
-    /** Times are the cluster's, which goes on from the last time that the next leader applied: late by the outage at most. */
+    /**
+     * The tolerated lateness. Deadlines use the cluster time, which resumes from the last time that the new leader
+     * applied, so they are late by at most the length of the outage.
+     */
     private static final Duration LATE_MAX = Duration.ofSeconds(4);
 
     private static final Duration ROUNDING = Duration.ofSeconds(1);
@@ -72,7 +75,7 @@ final class LeaseFailoverIT {
         cluster.close();
     }
 
-    /** Calls go to a node that will not be killed, whoever leads. */
+    /** Restores the cluster and directs calls to a follower, so that the called node is not the one that is killed. */
     @BeforeEach
     void choose() throws Exception {
         cluster.startAll();
@@ -81,7 +84,10 @@ final class LeaseFailoverIT {
         cmq = cluster.cmq(cluster.followers().get(0));
     }
 
-    /** All of it over the same death, because most of the time of this test is waiting for what was promised. */
+    /**
+     * All guarantees are checked across a single failover, because this test spends most of its time waiting for
+     * deadlines.
+     */
     @Test
     void whatWasPromisedForATimeIsNeitherShortenedNorDoubledByAFailover() throws Exception {
         var credential = cluster.access().credential();
@@ -115,16 +121,16 @@ final class LeaseFailoverIT {
         }
     }
 
-    /** Something that a client was promised before the leader died. */
+    /** A guarantee that a client was given before the leader failed. */
     private interface Promise {
-        /** Right after the failover. */
+        /** Checks the guarantee immediately after the failover. */
         void assertHolds() throws Exception;
 
-        /** When its time has come. */
+        /** Checks the guarantee when its deadline is reached. */
         default void assertKept(Duration outage) throws Exception {}
     }
 
-    /** A lease ends at its time, and its handle deletes. */
+    /** A lease must expire on time, and its receipt handle must remain valid for deletion. */
     private static final class Lease implements Promise {
         private static final String QUEUE = "leased";
 
@@ -161,7 +167,7 @@ final class LeaseFailoverIT {
         }
     }
 
-    /** A delayed message comes at its time. */
+    /** A delayed message must be delivered on time. */
     private static final class Delay implements Promise {
         private static final String QUEUE = "delayed";
 
@@ -190,7 +196,7 @@ final class LeaseFailoverIT {
         }
     }
 
-    /** The attributes of a queue stay as they were set. */
+    /** The attributes of a queue must keep their values. */
     private static final class Attributes implements Promise {
         private static final String QUEUE = "described";
 
@@ -215,7 +221,10 @@ final class LeaseFailoverIT {
         }
     }
 
-    /** A receive that waits at a node whose leader dies waits on, and gets what is sent under the next one. */
+    /**
+     * A long poll on a follower must keep waiting when the leader fails, and receive a message sent under the new
+     * leader.
+     */
     private static final class LongPoll implements Promise {
         private static final String QUEUE = "polled";
 
@@ -236,7 +245,8 @@ final class LeaseFailoverIT {
             try {
                 assertThat(of(polling).orElseThrow().msgId()).isEqualTo(first);
             } catch (ExecutionException cutOff) {
-                // forwarded already, so its outcome is unknown: refused at once, and nothing was leased to it
+                // The poll had already been forwarded, so its outcome is unknown. It fails immediately, and no message
+                // was leased to it.
                 assertThat(cutOff).hasMessageContaining("code 6000");
                 assertThat(receive(QUEUE, Duration.ofSeconds(5)).orElseThrow().msgId())
                         .isEqualTo(first);
@@ -279,7 +289,10 @@ final class LeaseFailoverIT {
         assertThat(received(byCore)).containsExactlyInAnyOrderElementsOf(MESSAGES);
     }
 
-    /** Each sends numbered messages one after the other, each until it is acknowledged; the leader dies in the middle. */
+    /**
+     * Has each sender send numbered messages in sequence, retrying each until it is acknowledged, and kills the leader
+     * partway through.
+     */
     private static void repeatedUntilAcknowledged(Sending... sendings) throws Exception {
         var senders = Executors.newFixedThreadPool(sendings.length);
         try {
@@ -293,7 +306,8 @@ final class LeaseFailoverIT {
                         sendUntilAcknowledged(sending, n);
                         count.incrementAndGet();
                     }
-                    sendUntilAcknowledged(sending, 0); // the new leader knows what the old one has stored
+                    // The new leader must recognize a message that the old leader stored.
+                    sendUntilAcknowledged(sending, 0);
                     return null;
                 }));
             }
@@ -335,7 +349,10 @@ final class LeaseFailoverIT {
         return bodies;
     }
 
-    /** The time runs on while nobody leads; what falls due in an outage is there soon after it. */
+    /**
+     * Asserts that a deadline was met. Time keeps running while there is no leader, and a message that becomes due
+     * during an outage is available soon after it.
+     */
     private static void assertTime(Duration after, Duration promised, Duration outage) {
         var due = promised.compareTo(outage) > 0 ? promised : outage;
         assertThat(after).isBetween(promised.minus(ROUNDING), due.plus(LATE_MAX));
@@ -347,7 +364,7 @@ final class LeaseFailoverIT {
                 .isZero();
     }
 
-    /** Gives how long nobody led. */
+    /** Kills the leader and returns how long the cluster had no leader. */
     private static Duration killLeader() throws InterruptedException {
         var leader = cluster.awaitLeader(TestCluster.PATIENCE);
         var killed = System.nanoTime();
@@ -364,7 +381,7 @@ final class LeaseFailoverIT {
         return call.get(CALL_SECONDS_MAX + 10, TimeUnit.SECONDS);
     }
 
-    /** Returns when the message of that number was acknowledged. */
+    /** Sends the message with a given number and returns once it is acknowledged. */
     private interface Sending {
         void send(int n) throws Exception;
     }

@@ -22,7 +22,7 @@ import org.apache.qpid.jms.JmsConnectionFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node whose alarm threshold is lower than the heap that it needs when idle. */
+/** Tests a node whose memory alarm threshold is lower than the heap that it needs when idle. */
 final class MemoryAlarmIT {
     private static final String SETTING = "memory-alarm-percent";
     private static final String USER = TestNode.CREDENTIAL.secretId();

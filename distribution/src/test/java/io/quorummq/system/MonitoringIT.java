@@ -17,12 +17,17 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The dashboard and the alert rules of the distribution, against what the leader of a real cluster exports. */
+/**
+ * Validates the distribution's dashboard and alert rules against the metrics that the leader of a real cluster exports.
+ */
 @Tag("timing")
 final class MonitoringIT {
     private static Exported exported;
 
-    /** Lag needs a follower, the end of a certificate TLS. */
+    /**
+     * Uses two nodes with TLS, because the lag metric requires a follower and the certificate expiration metric
+     * requires TLS.
+     */
     @BeforeAll
     static void scrapeALeader(@TempDir Path directory) throws Exception {
         var launcher = Launcher.assembled(directory).with(Map.of("QUORUMMQ_RAFT_ELECTION_TIMEOUT_MILLIS", "1500"));

@@ -24,7 +24,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What the manual says of plugins, done as it says: its example compiled, in the home's lib/, and named in {@code broker.xml}. */
+/**
+ * Tests the manual's instructions for plugins: its example is compiled, placed in the instance's lib/ directory, and
+ * configured in {@code broker.xml}.
+ */
 class PluginIT {
     private static final Path MANUAL = Path.of("..", "docs", "plugins.md");
     private static final Pattern BLOCK = Pattern.compile("(?ms)^```(\\w+)\\n(.*?)^```$");

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 
-/** Does in a sandbox what Kubernetes would do with the StatefulSet of the manifests; files of hosts stand in for DNS. */
+/** Simulates in a sandbox how Kubernetes runs the StatefulSet from the manifests. Hosts files stand in for DNS. */
 final class Pods {
     static final String LOGS = "/run/pods/*/log";
 
@@ -62,7 +62,9 @@ final class Pods {
         assertThat(secrets.remove(name)).isNotNull();
     }
 
-    /** At a new address, which only the pod itself knows until {@link #publishNames}. */
+    /**
+     * Starts a pod at a new IP address, which only the pod itself can resolve until {@link #publishNames} is called.
+     */
     void start(String pod) throws Exception {
         lastAddress++;
         addresses.put(pod, NETWORK + lastAddress);
@@ -76,7 +78,7 @@ final class Pods {
                             mount.text("readOnly").equals("true") ? "ro" : "rw"));
         }
         machine.write(file(pod, "mounts"), mounts.toString());
-        // a machine that also builds and tests is paused for longer than one that serves
+        // Use a longer election timeout, because a build machine stalls for longer than a production machine.
         var environment = new StringBuilder("QUORUMMQ_RAFT_ELECTION_TIMEOUT_MILLIS=1500 ");
         for (var variable : container.list("env")) {
             var isName = variable.text("valueFrom.fieldRef.fieldPath").equals("metadata.name");
@@ -132,7 +134,7 @@ final class Pods {
         return text.toString();
     }
 
-    /** The command line that asks as this probe of the manifest does. */
+    /** Returns the command line that performs the given probe from the manifest. */
     String probe(String pod, String probe) {
         var request = container.at(probe + ".httpGet");
         var port = container.named("ports", request.text("port")).orElseThrow().text("containerPort");
@@ -143,7 +145,7 @@ final class Pods {
         machine.eventually(probe(pod, probe), LOGS);
     }
 
-    /** The command line that does what {@code kubectl exec} does. */
+    /** Returns the command line that is equivalent to {@code kubectl exec}. */
     String exec(String pod, String command) {
         return "nsenter --target $(cat " + file(pod, "pid") + ") --mount --net --uts " + image.inside(command);
     }
@@ -153,7 +155,7 @@ final class Pods {
         return awaitEnd(pod);
     }
 
-    /** As with its machine: no connection is closed. */
+    /** Kills a pod as if its machine had failed, without closing any connections. */
     void vanish(String pod) throws Exception {
         machine.run("ip link delete pod" + addresses.get(pod).substring(NETWORK.length()));
         machine.run("kill -9 $(cat " + file(pod, "pid") + ")");

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Whoever talks nonsense to a port of a real node costs little, and hurts nobody. */
+/** Tests that malformed input on the ports of a real node uses few resources and does not affect other clients. */
 @Tag("fault")
 @Tag("timing")
 class PortsIT {
@@ -86,7 +86,7 @@ class PortsIT {
             for (int i = 0; i < 10; i++) {
                 var garbage = new byte[32 << 10];
                 random.nextBytes(garbage);
-                garbage[0] = (byte) (128 + i); // not the beginning of any protocol
+                garbage[0] = (byte) (128 + i); // This byte does not start any supported protocol.
                 try (var socket = open(port)) {
                     sendWhatItTakes(socket, garbage);
                     socket.shutdownOutput();
@@ -119,13 +119,15 @@ class PortsIT {
                 .array();
         try (var socket = open(Port.CORE)) {
             sendWhatItTakes(socket, "ARTEMIS".getBytes(US_ASCII), hugePacket);
-            sendMegabytes(socket, 100); // Artemis gathers a core packet of any announced length: others must not suffer
+            // Artemis buffers a Core packet of any declared length, so only verify that other clients are unaffected.
+            sendMegabytes(socket, 100);
         }
     }
 
     @Test
     void aCorePacketThatClaimsAHugeArrayEndsItsConnection() throws Exception {
-        for (byte type : new byte[] {62, 73, 77}) { // a list of XA branches, and parts of a large message
+        // These packet types are a list of XA branches and parts of a large message.
+        for (byte type : new byte[] {62, 73, 77}) {
             var packet = ByteBuffer.allocate(4 + 1 + 8 + 4)
                     .putInt(1 + 8 + 4)
                     .put(type)
@@ -152,7 +154,7 @@ class PortsIT {
     void aSaslFrameThatCannotBeReadEndsItsConnectionAndKeepsNoThread() throws Exception {
         for (int i = 0; i < 8; i++) {
             try (var socket = open(Port.AMQP)) {
-                // a frame of no length, and more than a parser's buffer holds
+                // Send a zero-length frame, followed by more data than the parser's buffer holds.
                 sendWhatItTakes(socket, SASL_HEADER, new byte[256 << 10]);
                 assertThat(isEnded(socket, Duration.ofSeconds(15))).isTrue();
             }
@@ -161,7 +163,8 @@ class PortsIT {
 
     @Test
     void aCorePacketBeforeTheLoginIsNotServed() throws Exception {
-        for (byte type : new byte[] {40, 50, 61, 71, 77, 34}) { // create, delete and send of a session, among others
+        // These packet types include the create, delete and send requests of a session.
+        for (byte type : new byte[] {40, 50, 61, 71, 77, 34}) {
             var packet = ByteBuffer.allocate(4 + 1 + 8 + 64)
                     .putInt(1 + 8 + 64)
                     .put(type)
@@ -225,7 +228,10 @@ class PortsIT {
         }
     }
 
-    /** What is taken within a few seconds: the node may end the connection, or leave it unread until that is ended. */
+    /**
+     * Returns how many megabytes the node accepts within a few seconds. The node may either close the connection or
+     * stop reading from it.
+     */
     private static int sendMegabytes(Socket socket, int megabytes) {
         var end = CompletableFuture.delayedExecutor(4, TimeUnit.SECONDS);
         end.execute(() -> {
@@ -274,7 +280,7 @@ class PortsIT {
                 .sum();
     }
 
-    /** The TCP ports that a process listens on, from the kernel's own tables. */
+    /** Returns the TCP ports on which a process listens, read from the kernel's socket tables. */
     private static List<Integer> listening(long pid) throws IOException {
         var inodes = new ArrayList<String>();
         try (var descriptors = Files.list(Path.of("/proc/" + pid + "/fd"))) {

@@ -8,7 +8,10 @@ import org.junit.jupiter.api.Assumptions;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What a test needs of the machine. Without it the test is skipped, loudly, but never in CI. */
+/**
+ * Checks what a test requires of the machine. If a requirement is not met, the test is skipped with a prominent log
+ * message, except in CI, where it fails.
+ */
 final class Prerequisite {
     private static final Logger LOG = LoggerFactory.getLogger(Prerequisite.class);
 
@@ -23,7 +26,7 @@ final class Prerequisite {
         }
     }
 
-    /** Ends the test. */
+    /** Skips the test, or fails it in CI. */
     static void missing(String reason) {
         if ("true".equals(System.getenv("CI"))) {
             throw new AssertionError(reason);

@@ -18,7 +18,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tencent's SDKs, unchanged and each in a process of its own, as a tenant of three nodes: at the leader and at a follower. */
+/**
+ * Runs Tencent's unmodified SDKs, each in a separate process, as a tenant of a three-node cluster, against both the
+ * leader and a follower.
+ */
 @Timeout(300)
 final class PublishedSdksIT {
     private static final Duration PATIENCE = Duration.ofSeconds(120);

@@ -38,14 +38,17 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Rewinds are exact though leaders die between them and in the middle of them, and the trace outlives those leaders. */
+/**
+ * Tests that rewinds redeliver exactly the right messages when leaders fail between and during them, and that the
+ * message trace survives these failures.
+ */
 @Tag("fault")
 final class RewindFailoverIT {
     private static final Logger LOG = LoggerFactory.getLogger(RewindFailoverIT.class);
     private static final String QUEUE = "orders";
     private static final Xid PREPARED = new XidImpl(new byte[] {1}, 1, new byte[] {2});
 
-    /** So many of this size fill more than a page. */
+    /** This number of messages of the size below fills more than one page. */
     private static final int MESSAGES = 300;
 
     private static final int SIZE = 20_000;
@@ -104,7 +107,10 @@ final class RewindFailoverIT {
         });
     }
 
-    /** By transactions that end in each way; the death of the leader cuts off the last. */
+    /**
+     * Fills the queue with prepared, committed and rolled-back transactions, then kills the leader while the last
+     * transaction is open.
+     */
     private void fillAndKill() throws Exception {
         prepare();
         try (var connection = connect(new ActiveMQConnectionFactory(leader("tcp")))) {
@@ -142,7 +148,7 @@ final class RewindFailoverIT {
         }
     }
 
-    /** Who has no answer asks again. */
+    /** Kills the leader during a rewind, and repeats the request if it got no response. */
     private void killDuringRewind(Duration after) throws Exception {
         var leader = cluster.awaitLeader(TestCluster.PATIENCE);
         try (var cmq = cluster.cmq(leader)) {

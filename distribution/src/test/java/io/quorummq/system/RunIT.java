@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a user sees of a node that was started by {@code quorummq run}; all tests share one. */
+/** Tests the user-visible behavior of a node started with {@code quorummq run}. All tests share one node. */
 final class RunIT {
     private static final int AUTHENTICATION = 4100;
     private static Path directory;

@@ -23,7 +23,7 @@ import java.util.Random;
 import java.util.regex.Pattern;
 import org.awaitility.core.ConditionTimeoutException;
 
-/** A node in a process of its own, and what it said when it was ready. */
+/** A node that runs in a separate process, with access to its startup output. */
 final class RunningNode implements AutoCloseable {
     private static final Duration START_OR_STOP_MAX = Duration.ofSeconds(60);
 
@@ -39,7 +39,7 @@ final class RunningNode implements AutoCloseable {
         this.ports = ports;
     }
 
-    /** Returns when the node says that it is ready. */
+    /** Starts a node and returns once it reports that it is ready. */
     static RunningNode start(Launcher launcher, Path scratch, String... arguments) throws IOException {
         return start(launcher, scratch, Launcher.freePorts(), arguments);
     }
@@ -109,7 +109,7 @@ final class RunningNode implements AutoCloseable {
                 cmqEndpoint(), credential, CmqClientSettings.DEFAULT, InstantSource.system(), new Random(1));
     }
 
-    /** What it printed at the place of the pattern's group. */
+    /** Returns the first capturing group of the pattern's first match in the node's output. */
     String said(String pattern) {
         var found = Pattern.compile(pattern).matcher(out());
         if (!found.find()) {
@@ -118,14 +118,14 @@ final class RunningNode implements AutoCloseable {
         return found.group(1);
     }
 
-    /** Has the process stand still for so long, as on a machine that is suspended. */
+    /** Suspends the process for the given time, as if its machine had been suspended. */
     void pause(Duration time) throws IOException, InterruptedException {
         process.pause();
         Pause.real().of(time);
         process.resume();
     }
 
-    /** Asks it to stop by SIGTERM, and gives its exit code. */
+    /** Stops the node with SIGTERM and returns its exit code. */
     int stop() throws InterruptedException {
         process.terminate();
         return process.awaitEnd(START_OR_STOP_MAX)

@@ -13,9 +13,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A copy of this machine to install things on, with files, processes and a network of its own, of which nothing stays. */
+/**
+ * A disposable copy of this machine for installation tests, with its own file system, processes and network. Nothing
+ * remains after it is closed.
+ */
 final class Sandbox implements AutoCloseable {
-    /** Where {@link #unpackTarball} puts it, and scripts run. */
+    /** The directory into which {@link #unpackTarball} unpacks, and in which scripts run. */
     static final String DIRECTORY = "/run/work";
 
     private static final Path RESOURCES = Path.of("src/test/resources/sandbox");
@@ -52,7 +55,7 @@ final class Sandbox implements AutoCloseable {
         return sandbox;
     }
 
-    /** The package that the build has made, by the end of its name. */
+    /** Returns the built package with the given file name suffix. */
     static Path built(String extension) {
         return Path.of(System.getProperty("quorummq.packages") + extension);
     }
@@ -71,7 +74,7 @@ final class Sandbox implements AutoCloseable {
                 "mkdir -p $(dirname %s); cat >%<s".formatted(file));
     }
 
-    /** Runs a script that has to succeed, with a file of the machine as its input. */
+    /** Runs a script that must succeed, with a file of the host machine as its standard input. */
     String feed(Path input, String script) throws Exception {
         var outcome = Launcher.run(shell(script).redirectInput(input.toFile()), scratch, COMMAND_MAX);
         assertThat(outcome.exitCode())
@@ -80,7 +83,7 @@ final class Sandbox implements AutoCloseable {
         return outcome.out().strip();
     }
 
-    /** Runs a script that has to succeed, and gives what it printed. */
+    /** Runs a script that must succeed and returns its output. */
     String run(String script) throws Exception {
         return feed(Path.of("/dev/null"), script);
     }
@@ -89,7 +92,7 @@ final class Sandbox implements AutoCloseable {
         return Launcher.run(shell(script), scratch, COMMAND_MAX);
     }
 
-    /** Runs a script until it succeeds; if it never does, shows these logs. */
+    /** Retries a script until it succeeds. If it never does, the failure includes the given logs. */
     void eventually(String script, String logs) {
         await().atMost(TestCluster.PATIENCE)
                 .pollInterval(Duration.ofMillis(500))
@@ -101,7 +104,7 @@ final class Sandbox implements AutoCloseable {
     }
 
     private ProcessBuilder shell(String script) {
-        // its process id may be another's by now
+        // If the sandbox has exited, its process ID may have been reused by another process.
         assertThat(namespaces.isAlive()).as("the sandbox is there").isTrue();
         var shell = new ProcessBuilder(
                 "nsenter",
@@ -119,7 +122,7 @@ final class Sandbox implements AutoCloseable {
         return shell;
     }
 
-    /** With the first process all others end. */
+    /** Ends the sandbox's first process, which terminates all its other processes. */
     @Override
     public void close() throws IOException {
         namespaces.getOutputStream().close();

@@ -11,7 +11,9 @@ import io.quorummq.endpoints.Access;
 import java.net.URI;
 import java.util.List;
 
-/** The published CMQ SDK, as it is, in an application that knows all nodes and turns to the next when one fails it. */
+/**
+ * Uses the unmodified CMQ SDK like an application that knows all nodes and switches to the next node when a call fails.
+ */
 final class SdkQueue {
     private static final int BATCH = 16;
     private static final String NO_MESSAGE = "code:7000,";
@@ -34,13 +36,14 @@ final class SdkQueue {
         return new Account(config);
     }
 
-    /** Returns when the message was acknowledged; after an exception its outcome is unknown. */
+    /** Sends a message and returns once it is acknowledged. After an exception, the outcome is unknown. */
     void send(String body) throws Exception {
         call(queue -> queue.send(body));
     }
 
-    /** Some messages, or none if none came within a second. */
-    @SuppressWarnings("deprecation") // the SDK's only way to wait that is not an attribute of the queue
+    /** Receives a batch of messages, which is empty if none arrives within a second. */
+    // This is the SDK's only way to set a wait time other than through a queue attribute.
+    @SuppressWarnings("deprecation")
     List<Message> receive() throws Exception {
         try {
             return call(queue -> queue.batchReceiveMessage(BATCH, 1));
@@ -52,7 +55,7 @@ final class SdkQueue {
         }
     }
 
-    /** Returns when it was acknowledged that they are gone; after an exception their outcome is unknown. */
+    /** Deletes the messages and returns once that is acknowledged. After an exception, the outcome is unknown. */
     void delete(List<Message> messages) throws Exception {
         call(queue -> {
             queue.batchDeleteMessage(

@@ -9,7 +9,9 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
-/** Receives and deletes by the published SDK, whatever fails, from now on until it is stopped. */
+/**
+ * Receives and deletes messages with the published SDK in the background, ignoring failed calls, until it is stopped.
+ */
 final class SdkReceiver implements AutoCloseable {
     private static final int CALL_MINUTES_MAX = 1;
 
@@ -38,7 +40,7 @@ final class SdkReceiver implements AutoCloseable {
                     messages.forEach(message -> deleted.add(message.msgId));
                 }
             } catch (Exception unanswered) {
-                // the next call goes to the next node
+                // Ignore the failure; the next call goes to the next node.
             }
         }
         return bodies;
@@ -50,7 +52,7 @@ final class SdkReceiver implements AutoCloseable {
         }
     }
 
-    /** Stops it; the bodies of all that came. */
+    /** Stops the receiver and returns the bodies of all messages received. */
     Set<String> received() throws Exception {
         isStopped = true;
         return received.get(CALL_MINUTES_MAX, TimeUnit.MINUTES);

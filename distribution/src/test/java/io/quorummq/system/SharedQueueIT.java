@@ -42,18 +42,19 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * One queue of a real node over three protocols: what the published CMQ Java SDK does, unchanged but for its endpoint, is
- * looked at through JMS over core and AMQP, and the other way round. All tests share one node; each has its own queue.
+ * Tests one queue of a real node over three protocols. Operations of the published CMQ Java SDK, unchanged except for
+ * its endpoint, are verified through JMS over Core and AMQP, and vice versa. All tests share one node, and each has its
+ * own queue.
  */
 @Timeout(60)
 final class SharedQueueIT {
     private static final int MANY = 500;
-    /** What each of the competing senders sends. */
+    /** The number of messages that each of the competing producers sends. */
     private static final int SHARE = 200;
 
     private static final int BATCH = 16;
     private static final long SOON = 10_000;
-    /** Long enough for a message that should not come to come. */
+    /** Long enough for an unexpected message to arrive. */
     private static final long A_WHILE = 300;
 
     private static final String NO_MESSAGE = "code:7000, message:(10200)no message";
@@ -236,7 +237,7 @@ final class SharedQueueIT {
         }
     }
 
-    /** The SDK knows neither dead-letter policy nor ClearQueue: these two are called without it. */
+    /** The SDK supports neither dead-letter policies nor ClearQueue, so these two calls are made without it. */
     @ParameterizedTest
     @EnumSource
     void aMessageThatTheSdkReceivesTooOftenIsFoundInTheDeadLetterQueueByJms(JmsClient client) throws Exception {
@@ -378,7 +379,7 @@ final class SharedQueueIT {
         }
     }
 
-    /** So many messages, and assures that no more come. */
+    /** Receives the given number of messages and asserts that no more arrive. */
     private List<String> receiveAll(JmsClient client, int messages) throws JMSException {
         var received = new ArrayList<String>();
         try (Connection connection = client.connect(node);
@@ -398,14 +399,16 @@ final class SharedQueueIT {
         return message.getBody(String.class);
     }
 
-    /** Waits at the server for the next message. */
-    @SuppressWarnings("deprecation") // the SDK's only way to wait that is not an attribute of the queue
+    /** Long-polls for the next message. */
+    // This is the SDK's only way to set a wait time other than through a queue attribute.
+    @SuppressWarnings("deprecation")
     private Message polled() throws Exception {
         return queue.receiveMessage(2);
     }
 
-    /** The messages that came, until none did for longer than the visibility timeout. */
-    @SuppressWarnings("deprecation") // as above
+    /** Receives messages until none arrives for longer than the visibility timeout, and returns their number. */
+    // This is the SDK's only way to set a wait time other than through a queue attribute.
+    @SuppressWarnings("deprecation")
     private int polledUntilNone() throws Exception {
         int received = 0;
         while (true) {
@@ -419,7 +422,7 @@ final class SharedQueueIT {
         }
     }
 
-    /** What the core protocol counts in the queue, held back or not. */
+    /** Returns the queue's message count as reported over the Core protocol, including leased and delayed messages. */
     private long count() throws Exception {
         return core.queueQuery(SimpleString.of(name)).getMessageCount();
     }

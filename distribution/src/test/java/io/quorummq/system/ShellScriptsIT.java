@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The launcher, the gate, and the scripts of the packages and their tests. */
+/** Runs ShellCheck on the launcher, the CI scripts, and the scripts of the packages and their tests. */
 final class ShellScriptsIT {
     @Test
     void shellcheckFindsNothing(@TempDir Path scratch) throws Exception {

@@ -20,7 +20,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
 
-/** An application for an operator to look at: queues and a topic of CMQ and of JMS, and orders that flow. */
+/**
+ * A sample application that gives an operator something to look at: CMQ and JMS queues, a topic, and a steady flow of
+ * orders.
+ */
 final class Shop implements AutoCloseable {
     private final CmqClient cmq;
     private final ActiveMQConnectionFactory factory;
@@ -75,7 +78,7 @@ final class Shop implements AutoCloseable {
         return cmq.call(action, parameters).join();
     }
 
-    /** With a property {@code note}. */
+    /** Sends messages that have the property {@code note}. */
     void send(String queue, String note, String... bodies) {
         var producer = jms.createProducer().setProperty("note", note);
         var destination = jms.createQueue(queue);
@@ -88,7 +91,10 @@ final class Shop implements AutoCloseable {
         jms.commit();
     }
 
-    /** Sends so many to a queue that gives up after one attempt, and fails on each; answers their bodies. */
+    /**
+     * Sends messages to a queue that dead-letters after one delivery attempt, fails to process each one, and returns
+     * their bodies.
+     */
     List<String> failOn(String queue, int count) {
         var bodies = IntStream.range(0, count)
                 .mapToObj(n -> "{\"order\":" + (4700 + n) + ",\"amount\":19.90,\"account\":9007199254740993}")
@@ -102,14 +108,14 @@ final class Shop implements AutoCloseable {
         return bodies;
     }
 
-    /** Of the visible messages. */
+    /** Returns the bodies of the visible messages. */
     List<String> bodies(String queue) {
         return call("BrowseMessages", Map.of("queueName", queue, "limit", "100")).objects("msgList").stream()
                 .map(message -> (String) message.get("body"))
                 .toList();
     }
 
-    /** Its JMS clients go, and nobody orders any more. */
+    /** Disconnects the JMS clients and stops the flow of orders. */
     void rest() {
         customers.shutdown();
         warehouse.close();

@@ -17,7 +17,7 @@ import java.nio.file.Path;
 import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
 import org.apache.qpid.jms.JmsConnectionFactory;
 
-/** A cluster of one node, which can be killed and started again, and clients of each protocol. */
+/** A single-node cluster that can be killed and restarted, with clients for each protocol. */
 final class SingleNode implements AutoCloseable {
     private final LocalCluster cluster;
     private final LocalNode node;
@@ -27,29 +27,29 @@ final class SingleNode implements AutoCloseable {
         this.node = cluster.nodes().get(0);
     }
 
-    /** One that is not started yet, whose files are below this directory. */
+    /** Creates a node below the given directory without starting it. */
     static SingleNode in(Path directory) throws Exception {
         return of(TestCluster.in(directory, ""));
     }
 
-    /** The same, like the nodes of this cluster. */
+    /** Creates a node with the settings of the given cluster without starting it. */
     static SingleNode of(TestCluster cluster) throws Exception {
         return new SingleNode(new TestCluster(cluster.settings().withNodes(1)).create());
     }
 
-    /** Returns when it serves. */
+    /** Starts the node and returns once it is serving. */
     SingleNode start() throws Exception {
         node.start();
         cluster.awaitWhole(TestCluster.PATIENCE);
         return this;
     }
 
-    /** Changes its configuration; in force after the next start. */
+    /** Edits the node's configuration. The change takes effect at the next start. */
     void configure(String pattern, String replacement) throws IOException {
         new BrokerXml(node.home()).replace(pattern, replacement);
     }
 
-    /** How clients of a cluster reach it. */
+    /** Returns the connection details for clients. */
     Access access() {
         return cluster.access();
     }
@@ -58,7 +58,7 @@ final class SingleNode implements AutoCloseable {
         return access().credential();
     }
 
-    /** Host and port of one of its endpoints. */
+    /** Returns the host and port of one of the node's endpoints. */
     String at(Port port) {
         return node.at(port);
     }
@@ -71,12 +71,12 @@ final class SingleNode implements AutoCloseable {
         return cluster.cmq(node);
     }
 
-    /** A started connection of Artemis' client. */
+    /** Returns a started connection of the Artemis client. */
     Connection core() throws JMSException {
         return started(new ActiveMQConnectionFactory("tcp://" + at(Port.CORE)));
     }
 
-    /** A started connection of Qpid JMS. */
+    /** Returns a started Qpid JMS connection. */
     Connection amqp() throws JMSException {
         return started(new JmsConnectionFactory("amqp://" + at(Port.AMQP)));
     }
@@ -88,7 +88,7 @@ final class SingleNode implements AutoCloseable {
         return connection;
     }
 
-    /** The sum of all lines of its metrics that begin so. */
+    /** Returns the sum of all metric samples whose lines start with the given prefix. */
     double metric(String beginning) throws IOException {
         return node.metric(beginning);
     }
@@ -101,7 +101,7 @@ final class SingleNode implements AutoCloseable {
         return node.disk();
     }
 
-    /** All that it has printed, its log included. */
+    /** Returns everything that the node has printed, including its log. */
     String said() {
         return node.said();
     }
@@ -114,18 +114,18 @@ final class SingleNode implements AutoCloseable {
         return node.pid();
     }
 
-    /** As {@code kill -9}. */
+    /** Kills the node like {@code kill -9}. */
     void kill() {
         node.kill();
     }
 
-    /** As {@code kill}; gives the exit code. */
+    /** Stops the node like {@code kill} and returns its exit code. */
     int stop() throws InterruptedException {
         node.terminate();
         return awaitEnd();
     }
 
-    /** Waits for it to end by itself; gives the exit code. */
+    /** Waits for the node to exit on its own and returns its exit code. */
     int awaitEnd() throws InterruptedException {
         return node.awaitEnd(TestCluster.PATIENCE);
     }

@@ -15,7 +15,10 @@ import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node whose heap is too small for what is stored says what it needs, and opens everything when it is given that. */
+/**
+ * Tests that a node whose heap is too small for the stored data reports the heap that it needs, and loads all queues
+ * when given that heap.
+ */
 final class SmallHeapIT {
     private static final int MESSAGES = 1500;
     private static final int BODY_BYTES = 50_000;

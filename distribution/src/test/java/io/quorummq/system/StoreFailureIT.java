@@ -17,7 +17,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A disk that fails under a running node: the process ends, says so, and loses nothing that it acknowledged. */
+/**
+ * Tests a disk failure under a running node: the process must exit, log the reason, and lose no acknowledged message.
+ */
 @Tag("fault")
 final class StoreFailureIT {
     private static final String QUEUE = "orders";

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The tarball on a machine that has nothing but Java. */
+/** Tests the tarball on a machine on which only Java is installed. */
 @Tag("fault")
 final class TarballIT {
     private static final Pattern COMMANDS = Pattern.compile("```sh\n(.*?)\n```", Pattern.DOTALL);

@@ -17,26 +17,32 @@ import org.junit.jupiter.api.Assumptions;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A cluster of the assembled product for a test, quick to start. */
+/** A test cluster of the assembled product, configured to start quickly. */
 record TestCluster(ClusterSettings settings) {
-    /** For what comes in seconds on a machine that has nothing else to do. */
+    /** The timeout for events that take only seconds on an idle machine. */
     static final Duration PATIENCE = Duration.ofMinutes(2);
-    /** A client that hangs is missed after a minute; what it had fetched ahead comes only then, and late on a busy machine. */
+    /**
+     * The timeout for draining the queues. A hung client is detected only after a minute; its prefetched messages are
+     * redelivered then, or later on a busy machine.
+     */
     static final Duration DRAIN_MAX = Duration.ofMinutes(5);
 
     private static final Logger LOG = LoggerFactory.getLogger(TestCluster.class);
-    /** A machine that also builds and tests is paused for longer than one that serves; to measure, name the product's 500. */
+    /**
+     * A build machine stalls for longer than a production machine. For measurements, set this to the product's default
+     * of 500.
+     */
     private static final String ELECTION_TIMEOUT_MILLIS =
             System.getProperty("quorummq.test.election-timeout-millis", "1500");
-    /** Disk comes back with the next one. */
+    /** A short interval, because disk space is reclaimed only at the next checkpoint. */
     private static final String CHECKPOINT_SECONDS = "5";
 
-    /** Three nodes, whose files are below this directory. */
+    /** Returns a three-node cluster whose files are below the given directory. */
     static TestCluster in(Path directory) {
         return in(directory, "-Xmx256m");
     }
 
-    /** The same, with these options of Java. */
+    /** Returns a three-node cluster below the given directory that uses the given JVM options. */
     static TestCluster in(Path directory, String javaOptions) {
         return new TestCluster(
                 ClusterSettings.plain(new Installation(Launcher.assembledDirectory()), directory.resolve("nodes"))
@@ -46,12 +52,15 @@ record TestCluster(ClusterSettings settings) {
                                 "quorummq.raft.checkpoint.interval.seconds", CHECKPOINT_SECONDS)));
     }
 
-    /** The same, to which this can be done. */
+    /** Returns a copy of this cluster with the given fault-injection capabilities. */
     TestCluster with(Set<Need> needs) {
         return new TestCluster(settings.withNeeds(needs));
     }
 
-    /** Makes it, and starts none of its nodes; on a machine that cannot the test is skipped, loudly, but never in CI. */
+    /**
+     * Creates the cluster without starting its nodes. If the machine lacks a required capability, the test is skipped
+     * with a prominent log message, except in CI.
+     */
     LocalCluster create() throws Exception {
         for (var need : settings.needs()) {
             var missing = need.missing();
@@ -65,7 +74,10 @@ record TestCluster(ClusterSettings settings) {
         return cluster;
     }
 
-    /** Runs the body of a test and ends the cluster, of which nothing stays; if the test fails, keeps the nodes' logs. */
+    /**
+     * Runs the body of a test, then stops the cluster and removes all its files. If the test fails, the nodes' logs are
+     * kept.
+     */
     void use(Body body) throws Exception {
         var processes = new ArrayList<ProcessHandle>();
         try (var cluster = create()) {
@@ -85,7 +97,7 @@ record TestCluster(ClusterSettings settings) {
         assertThat(settings.directory()).doesNotExist();
     }
 
-    /** What a test does with its cluster. */
+    /** The body of a test that uses a cluster. */
     interface Body {
         void with(LocalCluster cluster) throws Exception;
     }

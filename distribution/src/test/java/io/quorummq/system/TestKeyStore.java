@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
-/** A self-signed certificate of localhost, as an operator makes one. */
+/** Creates a key store with a self-signed certificate for localhost, as an operator would. */
 public final class TestKeyStore {
     private TestKeyStore() {}
 
-    /** Makes the PKCS12 file in this directory. */
+    /** Creates the PKCS12 file in the given directory. */
     public static Path make(Path directory, String password) throws Exception {
         var file = directory.resolve("server.p12");
         var keytool = new ProcessBuilder(

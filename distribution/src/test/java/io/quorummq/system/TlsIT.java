@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** TLS for CMQ, AMQP and core as docs/clients.md says, with a certificate of the node's own. */
+/** Tests TLS for CMQ, AMQP and Core as described in docs/clients.md, with a self-signed certificate. */
 @Timeout(90)
 final class TlsIT {
     private static final String PASSWORD = "changeit1";

@@ -32,8 +32,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The user's own command breaks a cluster in every way it knows, and finds every promise kept. docs/reliability.md has longer
- * runs; what a machine without root cannot do is skipped, loudly, but never in CI.
+ * Runs the user-facing torture command with every fault that it supports and verifies that all guarantees hold.
+ * docs/reliability.md describes longer runs. Faults that require root are skipped with a prominent log message if it is
+ * unavailable, except in CI.
  */
 @Tag("fault")
 @Tag("torture")
@@ -42,10 +43,13 @@ final class TortureIT {
 
     private static final Duration TIME_MAX = Duration.ofMinutes(30);
     private static final Duration LONGEST = Duration.ofSeconds(3);
-    /** {@code -Dquorummq.test.seed=} repeats another order of faults. */
+    /** Set {@code -Dquorummq.test.seed=} to reproduce a different order of faults. */
     static final long SEED = Long.getLong(TestSeed.PROPERTY, 1);
 
-    /** About half of the time, and all that measures, or has most to write: one cluster is given these, another one the rest beside it. */
+    /**
+     * The faults for the first of two clusters that run in parallel. They take about half of the total time and include
+     * all faults that measure timing or write the most data.
+     */
     private static final Set<String> ON_THE_FIRST = Set.of(
             "backlog",
             "churn",
@@ -89,7 +93,7 @@ final class TortureIT {
         assertThat(networks()).isEqualTo(networks);
     }
 
-    /** The names of all faults that this machine is able to. */
+    /** Returns the names of all faults that can be injected on this machine. */
     private static Stream<String> possible() {
         return Faults.upTo(LONGEST).all().stream().filter(TortureIT::isPossible).map(Fault::name);
     }
@@ -122,7 +126,7 @@ final class TortureIT {
         }
     }
 
-    /** Interfaces and namespaces, by name. */
+    /** Returns the names of the machine's network interfaces and namespaces. */
     private static Set<String> networks() throws IOException {
         var names = new TreeSet<String>();
         NetworkInterface.networkInterfaces().forEach(one -> names.add(one.getName()));

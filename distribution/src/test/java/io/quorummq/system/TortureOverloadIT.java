@@ -16,8 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The overload faults of {@code torture}. Unlike those of {@link TortureIT} they tolerate a busy machine, so they run beside the other
- * system tests. The limits follow from the heap, so half the default heap reaches them with half the work.
+ * Runs the overload faults of {@code torture}. Unlike those of {@link TortureIT}, they tolerate a busy machine, so they
+ * run in parallel with the other system tests. The limits are derived from the heap, so half the default heap reaches
+ * them with half the work.
  */
 @Tag("fault")
 final class TortureOverloadIT {

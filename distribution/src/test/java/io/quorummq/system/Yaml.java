@@ -8,7 +8,7 @@ import java.util.Optional;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 
-/** A value in a YAML or JSON document; one that is missing is empty. */
+/** A value in a YAML or JSON document. A missing value is represented as empty. */
 record Yaml(Object value) {
     static List<Yaml> documents(String text) {
         var documents = new ArrayList<Yaml>();
@@ -16,7 +16,7 @@ record Yaml(Object value) {
         return documents;
     }
 
-    /** By names with dots between them. */
+    /** Returns the value at a dot-separated path. */
     Yaml at(String path) {
         var found = value;
         for (var name : path.split("\\.", -1)) {
@@ -35,7 +35,7 @@ record Yaml(Object value) {
                 : List.of();
     }
 
-    /** The item of a list that has this {@code name}. */
+    /** Returns the list item that has the given {@code name}. */
     Optional<Yaml> named(String path, String name) {
         return list(path).stream()
                 .filter(item -> item.text("name").equals(name))

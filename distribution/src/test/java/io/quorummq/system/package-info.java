@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** Tests of the assembled product: real processes, real ports. */
+/** System tests of the assembled product, with real processes and ports. */
 @NullMarked
 package io.quorummq.system;
 

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What the manual of each earlier release told people to type, call and configure still works. */
+/** Tests that the commands, API calls and configuration keys documented by each earlier release still work. */
 @ParameterizedClass
 @EnumSource(OldFiles.class)
 final class ManualTest {
@@ -119,7 +119,7 @@ final class ManualTest {
         };
     }
 
-    /** The keys for HTTPS have an effect only together. */
+    /** Adds the HTTPS keys, which take effect only if all of them are set. */
     private static Map<String, String> withHttps(Map<String, String> properties) {
         var all = new HashMap<>(Map.of("https-port", "1443", "key-store", "a.p12", "key-store-password", "a"));
         all.putAll(properties);

@@ -4,7 +4,10 @@ package io.quorummq.upgrade;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** What make.sh recorded of each earlier release: the instance directories that it wrote, and its commands, actions and keys. */
+/**
+ * The fixtures that make.sh recorded for each earlier release: the instance directories that the release wrote, and its
+ * commands, actions and configuration keys.
+ */
 public enum OldFiles {
     LEVEL_1("1841587", 0),
     LEVEL_3("1c7f8178", 16_430);
@@ -19,7 +22,7 @@ public enum OldFiles {
         this.pushPort = pushPort;
     }
 
-    /** The loopback port that its stored push subscription calls, or 0 if it has none. */
+    /** Returns the loopback port that the stored push subscription calls, or 0 if there is none. */
     int pushPort() {
         return pushPort;
     }
@@ -28,7 +31,7 @@ public enum OldFiles {
         return DIRECTORY.resolve(commit).resolve(name);
     }
 
-    /** Puts the homes of a cluster into a directory, each by the name of its node. */
+    /** Unpacks the instance directories of a cluster, each into a subdirectory named after its node. */
     public void unpack(String cluster, Path directory) throws IOException, InterruptedException {
         var tar = new ProcessBuilder("tar", "-xzf", file(cluster + ".tar.gz").toString(), "-C", directory.toString())
                 .inheritIO()

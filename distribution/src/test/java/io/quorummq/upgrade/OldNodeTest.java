@@ -34,7 +34,9 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** What the old release's own classes make of what a node of today writes and says, and the other way round. */
+/**
+ * Tests that the classes of the old release can read the records and requests of the current version, and vice versa.
+ */
 final class OldNodeTest {
     private static final BrokerBehaviour BEHAVIOUR = new BrokerBehaviour("0123456789abcdef", 10L << 20);
 

@@ -12,8 +12,8 @@ import java.util.jar.JarFile;
 import java.util.regex.Pattern;
 
 /**
- * The first release (commit 1841587) as it was installed. Its own jars, launcher and templates are test data; the libraries are those
- * of today's distribution, and those for servlets and Ratis' metrics, which only tests have.
+ * An installation of the first release (commit 1841587). Its own JAR files, launcher and templates are test data. Its
+ * libraries come from the current distribution, plus the servlet and Ratis metrics libraries that only the tests have.
  */
 public final class OldRelease {
     private static final String OWN_CLASSES = "io/quorummq/";
@@ -22,7 +22,7 @@ public final class OldRelease {
 
     private OldRelease() {}
 
-    /** Puts it together in a directory, which is made. */
+    /** Assembles the installation in the given directory, which is created. */
     public static Installation assemble(Path directory) throws IOException {
         var files = files();
         try (var tree = Files.walk(files)) {
@@ -51,13 +51,13 @@ public final class OldRelease {
         return new Installation(directory);
     }
 
-    /** What the build has assembled. */
+    /** Returns the installation of the current version that the build has assembled. */
     static Installation today() {
         return new Installation(Path.of(System.getProperty("quorummq.distribution", "target/quorummq"))
                 .toAbsolutePath());
     }
 
-    /** What is its own. */
+    /** Returns the directory with the old release's own files. */
     static Path files() {
         try {
             return Path.of(OldRelease.class.getResource("/old-release").toURI());

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.spi.ToolProvider;
 import org.junit.jupiter.api.Test;
 
-/** The old release can still be run. */
+/** Tests that the old release can still run with the current libraries. */
 final class OldReleaseTest {
     @Test
     void librariesOfTodayHaveAllClassesThatTheOldReleaseUses() throws IOException {

@@ -12,11 +12,11 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.ArgSpec;
 
 /**
- * What people type and programs name, a line for each thing: options of commands, methods of classes. Written so that it runs
- * with the jars of any version.
+ * Lists the public interface of the product, one line per command option or public method. This class must be able to
+ * run with the JAR files of any version.
  */
 final class PublicInterface {
-    /** Named by configurations or by the programs of users. */
+    /** The classes that configuration files or user programs refer to by name. */
     private static final List<String> CLASSES = List.of(
             "io.quorummq.core.artemis.QueuePlugin",
             "io.quorummq.replication.ReplicationPlugin",
@@ -29,7 +29,7 @@ final class PublicInterface {
 
     private PublicInterface() {}
 
-    /** Prints that of the version whose jars are on the class path. */
+    /** Prints the public interface of the version whose JAR files are on the class path. */
     public static void main(String[] arguments) throws ReflectiveOperationException {
         lines().forEach(System.out::println);
     }
@@ -43,7 +43,10 @@ final class PublicInterface {
         return lines;
     }
 
-    /** All commands; in the old release only its own package sees them. */
+    /**
+     * Returns the parser with all commands. Reflection is needed because the method is package-private in the old
+     * release.
+     */
     static CommandLine commandLine() throws ReflectiveOperationException {
         var main = Class.forName("io.quorummq.Main").getDeclaredMethod("commandLine");
         main.setAccessible(true);

@@ -36,13 +36,13 @@ import javax.crypto.spec.SecretKeySpec;
 import picocli.CommandLine;
 
 /**
- * Types commands and sends HTTP requests to a running node, and tells of each how it ended and which members or metrics the
- * answer has. Written so that it runs with the jars of any version.
+ * Runs CLI commands and HTTP requests against a running node, and reports the outcome of each and the JSON members or
+ * metrics in its response. This class must be able to run with the JAR files of any version.
  */
 final class Session {
     private static final Pattern MEMBER = Pattern.compile("\\\\?\"(\\w+)\\\\?\" *:");
     private static final Pattern LABEL_VALUE = Pattern.compile("=\"[^\"]*\"");
-    /** Those of garbage collections come with the first one. */
+    /** Garbage collection metrics are excluded, because they appear only after the first collection. */
     private static final Pattern METRIC = Pattern.compile("(quorummq|process|system|jvm_memory)_\\S*");
 
     private static final Pattern HANDLE = Pattern.compile("\"receiptHandle\":\"(\\w+)\"");
@@ -83,7 +83,10 @@ final class Session {
         this.quorummq = PublicInterface.commandLine();
     }
 
-    /** Writes to a file's lines what this version makes of them. Arguments: the file, and what the constructor takes. */
+    /**
+     * Appends to each line of a file the outcome that this version produces for it. Arguments: the file, followed by
+     * the constructor's arguments.
+     */
     public static void main(String[] arguments) throws Exception {
         var session = new Session(
                 Path.of(arguments[1]),
@@ -99,12 +102,14 @@ final class Session {
         Files.write(file, lines);
     }
 
-    /** A line without its outcome. */
+    /** Returns a line without its recorded outcome. */
     static String request(String line) {
         return line.replaceFirst(" => .*", "");
     }
 
-    /** The exit code, or CMQ's codes, or the HTTP status; then the names in the answer. */
+    /**
+     * Executes a request and returns its exit code, CMQ codes or HTTP status, followed by the names in the response.
+     */
     String perform(String request) throws Exception {
         var words = List.of(request.replace("RECEIPT_HANDLE", receiptHandle).split(" "));
         return switch (words.get(0)) {
@@ -134,7 +139,7 @@ final class Session {
         return answer.statusCode() + (path.equals("/metrics") ? metrics(answer.body()) : "");
     }
 
-    /** Signed as the manual says. */
+    /** Sends a CMQ request that is signed as the manual describes. */
     private String cmq(List<String> words) throws IOException, InterruptedException, GeneralSecurityException {
         var host = "127.0.0.1:" + cmqPort;
         var parameters = new TreeMap<>(Map.of(

@@ -36,8 +36,8 @@ import org.apache.activemq.artemis.jms.client.ActiveMQXAConnectionFactory;
 import org.apache.qpid.jms.JmsConnectionFactory;
 
 /**
- * Homes that an earlier release made and filled, with today's nodes in this process and a client of each kind. The nodes' clock is put
- * forward while they are down.
+ * Runs the current version in this process on instance directories that an earlier release created and filled, with a
+ * client of each kind. The nodes' clock can be advanced while they are stopped.
  */
 final class StoredCluster implements AutoCloseable, InstantSource {
     static final Credential LOGIN = new Credential("AKIDstored", "secretKeyOfTheStored");
@@ -52,19 +52,25 @@ final class StoredCluster implements AutoCloseable, InstantSource {
     private Duration behind;
     private Running running;
 
-    /** Unpacks the homes into a directory, and starts their nodes, whose clock goes on from when the homes were filled. */
+    /**
+     * Unpacks the instance directories and starts their nodes with a clock that resumes from the time at which the data
+     * was written.
+     */
     static StoredCluster asFilled(OldFiles release, String archive, Path directory) throws Exception {
         return new StoredCluster(release, archive, directory, true);
     }
 
-    /** The same by this machine's clock, as commands need it that sign what they ask. */
+    /**
+     * Unpacks the instance directories and starts their nodes with the system clock, which CLI commands need for their
+     * signed requests.
+     */
     static StoredCluster ofToday(OldFiles release, String archive, Path directory) throws Exception {
         return new StoredCluster(release, archive, directory, false);
     }
 
     private StoredCluster(OldFiles release, String archive, Path directory, boolean goesOn) throws Exception {
         this.archive = archive;
-        // the homes have fixed ports: one test at a time
+        // The instances use fixed ports, so only one test may run at a time.
         lock = FileChannel.open(
                 Path.of(System.getProperty("java.io.tmpdir"), "quorummq-" + release + ".lock"),
                 StandardOpenOption.CREATE,
@@ -78,7 +84,7 @@ final class StoredCluster implements AutoCloseable, InstantSource {
             homes = files.filter(Files::isDirectory).sorted().map(Home::at).toList();
         }
         for (var home : homes) {
-            // The warm-up of followers takes seconds of a processor and uses no stored data.
+            // Disable the follower warm-up, which takes seconds of CPU time and does not use the stored data.
             if (!Files.readString(home.brokerXml()).contains("rehearsals")) {
                 new BrokerXml(home.directory())
                         .replace("ReplicationPlugin\">", "$0<property key=\"rehearsals\" value=\"0\"/>");
@@ -88,7 +94,7 @@ final class StoredCluster implements AutoCloseable, InstantSource {
         running = start();
     }
 
-    /** Each node waits for another, to elect a leader. */
+    /** Starts the nodes concurrently, because each waits for another in order to elect a leader. */
     private Running start() throws JMSException {
         var starting = homes.stream()
                 .map(home -> CompletableFuture.supplyAsync(() -> {
@@ -134,12 +140,12 @@ final class StoredCluster implements AutoCloseable, InstantSource {
     }
 
     private CmqClient cmq(List<Node> nodes, Credential credential) {
-        // a node that may have to hand requests on
+        // Use a node that may have to forward requests to the leader.
         var endpoint = nodes.get(nodes.size() - 1).cmqEndpoints().get(0);
         return new CmqClient(endpoint, credential, CmqClientSettings.DEFAULT, this, new Random(1));
     }
 
-    /** Stops all nodes, and starts them again when this time has passed. */
+    /** Stops all nodes, advances the clock by the given time, and starts them again. */
     void restartAfter(Duration time) throws JMSException {
         running.close();
         behind = behind.minus(time);
@@ -150,7 +156,7 @@ final class StoredCluster implements AutoCloseable, InstantSource {
         return running.cmq;
     }
 
-    /** Somebody else's; the caller closes it. */
+    /** Returns a client for another credential, which the caller must close. */
     CmqClient cmq(Credential credential) {
         return cmq(running.nodes, credential);
     }
@@ -168,17 +174,17 @@ final class StoredCluster implements AutoCloseable, InstantSource {
                 .createXAConnection(LOGIN.secretId(), LOGIN.secretKey());
     }
 
-    /** The requests that push subscriptions have sent since the homes were unpacked. */
+    /** Returns the requests that push subscriptions have sent since the instances were unpacked. */
     List<StoredPushEndpoint.Post> posts() {
         return endpoint.posts();
     }
 
-    /** The URLs of all nodes' main acceptors, of which only the leader's is open. */
+    /** Returns the URLs of all nodes' main acceptors, of which only the leader's is open. */
     List<String> acceptorUrls() {
         return urls(running.nodes, "core", "tcp");
     }
 
-    /** With CMQ's port and the admin port of the first node. */
+    /** Returns a session that uses the CMQ port and the admin port of the first node. */
     Session session() throws ReflectiveOperationException {
         var first = running.nodes.get(0);
         return new Session(
@@ -189,7 +195,7 @@ final class StoredCluster implements AutoCloseable, InstantSource {
                 LOGIN.secretKey());
     }
 
-    /** As the first node tells an operator. */
+    /** Returns the cluster status as the first node reports it to an operator. */
     ClusterStatus status() {
         var out = new StringWriter();
         Main.commandLine()
@@ -203,14 +209,14 @@ final class StoredCluster implements AutoCloseable, InstantSource {
         return ClusterStatus.parse(out.toString().getBytes(UTF_8));
     }
 
-    /** The names of its nodes. */
+    /** Returns the names of the nodes. */
     List<String> nodes() {
         return homes.stream()
                 .map(home -> home.directory().getFileName().toString())
                 .toList();
     }
 
-    /** What was noted when the homes were filled. */
+    /** Returns a value that was recorded when the data was written. */
     String fact(String name) {
         return facts.getProperty(name);
     }

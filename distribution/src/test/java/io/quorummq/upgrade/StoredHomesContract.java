@@ -33,7 +33,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
-/** What every release has stored. Each test reads what the method of the same subject in {@code Fill.java} has written. */
+/**
+ * The compatibility tests for the data that every release has stored. Each test reads what the corresponding method in
+ * {@code Fill.java} wrote.
+ */
 @Tag("slow")
 @TestMethodOrder(OrderAnnotation.class)
 abstract class StoredHomesContract {
@@ -42,13 +45,17 @@ abstract class StoredHomesContract {
     final StoredCluster cluster;
     private final List<String> furtherQueues;
 
-    /** @param furtherQueues those that were not created by {@code Fill.java} */
+    /**
+     * Creates the tests for one cluster.
+     *
+     * @param furtherQueues the expected queues that {@code Fill.java} did not create
+     */
     StoredHomesContract(StoredCluster cluster, List<String> furtherQueues) {
         this.cluster = cluster;
         this.furtherQueues = furtherQueues;
     }
 
-    /** Closed by JUnit, each before the next one is opened. */
+    /** Returns the stored clusters of a release. JUnit closes each one before it opens the next. */
     static Stream<StoredCluster> clustersOf(OldFiles release, Path directory) {
         return Stream.of("one-node", "three-nodes").map(archive -> {
             try {
@@ -231,18 +238,19 @@ abstract class StoredHomesContract {
         }
     }
 
-    /** Its nodes are all new: it may have what old ones could not read. */
+    /** All nodes run the current version, so the cluster may store data that old nodes could not read. */
     @Test
     void anOldCredentialGetsAnotherKeyAndKeepsItsOwn() throws Exception {
         var session = cluster.session();
-        // refused until the leader has asked all nodes what they can read
+        // The command is rejected until the leader has polled the feature levels of all nodes.
         await().atMost(WAIT)
                 .until(() -> session.perform("quorummq credential set AKIDstored --secret-key=another")
                         .equals("0"));
 
         for (var key : List.of("another", "secretKeyOfTheStored")) {
             try (var cmq = cluster.cmq(new Credential("AKIDstored", key))) {
-                // the node that is asked may learn of it a moment after the one that was told
+                // The node that serves this request may learn of the new key slightly later than the node that received
+                // the change.
                 await().atMost(WAIT)
                         .ignoreExceptions()
                         .until(() -> cmq.queueAttributes("dead").join().activeMessages() >= 0);
@@ -288,7 +296,7 @@ abstract class StoredHomesContract {
         assertThat(bodies("leased", 0)).isEmpty();
     }
 
-    /** After the one above, which has let half a day pass. */
+    /** Runs after the previous test, which has advanced the clock by half a day. */
     @Test
     @Order(Integer.MAX_VALUE)
     void delayedMessagesComeWhenTheyAreDue() throws JMSException {
@@ -296,7 +304,8 @@ abstract class StoredHomesContract {
         assertThat(cluster.cmq().queueAttributes("delayed").join().delayedMessages())
                 .isEqualTo(6);
         if (cluster.nodes().size() > 1) {
-            return; // the same files as one node has: they are not worth two more starts of all
+            // The files are the same as for a single node, so two more restarts of all nodes are not worthwhile.
+            return;
         }
 
         cluster.restartAfter(Duration.ofDays(40));
@@ -312,7 +321,7 @@ abstract class StoredHomesContract {
         return Stream.of(texts).flatMap(text -> Stream.of(text, text, text)).toList();
     }
 
-    /** So many over CMQ, where no more are to be had. */
+    /** Receives the given number of messages over CMQ and asserts that no more are available. */
     List<String> bodies(String queue, int count) {
         var cmq = cluster.cmq();
         var bodies = new ArrayList<String>();

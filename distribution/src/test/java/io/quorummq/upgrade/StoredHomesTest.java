@@ -8,7 +8,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The instance directories of the first release open whole. */
+/** Tests that the instance directories of the first release open with all their data. */
 @ParameterizedClass
 @MethodSource("clusters")
 final class StoredHomesTest extends StoredHomesContract {

@@ -43,7 +43,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The instance directories of the release with feature level 3 open whole, including what {@code FillLevel3.java} has stored. */
+/**
+ * Tests that the instance directories of the release with feature level 3 open with all their data, including what
+ * {@code FillLevel3.java} stored.
+ */
 @ParameterizedClass
 @MethodSource("clusters")
 final class StoredLevel3HomesTest extends StoredHomesContract {
@@ -85,7 +88,7 @@ final class StoredLevel3HomesTest extends StoredHomesContract {
         assertThat(call("GetQueueAttributes queueName=fruit").number("maxQps")).isEqualTo(1000);
     }
 
-    /** That release used the text of a key as it is, also if it starts with {@code whsec_}. */
+    /** That release used the text of a signing key verbatim, even if it starts with {@code whsec_}. */
     @Test
     void waitingMessagesArePushedInOrderWithTheirFormerSignature() throws Exception {
         await().atMost(Duration.ofMinutes(2)).until(() -> cluster.posts().size() >= 2);
@@ -290,7 +293,7 @@ final class StoredLevel3HomesTest extends StoredHomesContract {
         return URI.create(cluster.acceptorUrls().get(0)).getPort();
     }
 
-    /** The name of an action, followed by its parameters as {@code name=value}. */
+    /** Calls an action, given as its name followed by its parameters as {@code name=value}. */
     private CmqReply call(String request) {
         var words = List.of(request.split(" "));
         var parameters = words.stream()

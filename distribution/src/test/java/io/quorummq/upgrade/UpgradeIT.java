@@ -36,17 +36,26 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Nodes of the old release and of today side by side, as docs/operations.md has an operator upgrade them. */
+/**
+ * Tests a rolling upgrade with nodes of the old release and the current version side by side, following
+ * docs/operations.md.
+ */
 @Tag("fault")
 final class UpgradeIT {
     private static final Logger LOG = LoggerFactory.getLogger(UpgradeIT.class);
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final int BODY_LENGTH = 200;
     private static final int MESSAGES_PER_SECOND = 30;
-    /** Long enough for the next one to lead, and the end of the test waits for them. */
+    /**
+     * Long enough for a delay to span a leader change, but short because the end of the test waits for all delayed
+     * messages.
+     */
     private static final int DELAY_SECONDS_MAX = 8;
 
-    /** A node that is gone and a leader that is not there yet refuse nobody: clients come again, and are served. */
+    /**
+     * Matches the client errors that must not occur. A stopped node or a missing leader must never cause a permanent
+     * rejection: clients retry and are then served.
+     */
     private static final Pattern REFUSAL = Pattern.compile("rejected: code (?!6000.*leader)"
             + "|JMSSecurityException|InvalidDestinationException|ResourceAllocationException"
             + "|amqp:(unauthorized-access|not-allowed|not-found|not-implemented|decode-error|resource-limit-exceeded)");
@@ -69,11 +78,12 @@ final class UpgradeIT {
         old = OldRelease.assemble(directory.resolve("old"));
         today = OldRelease.today();
         var settings = ClusterSettings.plain(old, directory.resolve("nodes"))
-                // without a path, since each old node would make an archive of classes when it ends
+                // Leave the archive path empty, because each old node would otherwise write a class archive when it
+                // exits.
                 .withJavaOptions(
                         "-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote"
                                 + " -Xmx256m -XX:ArchiveClassesAtExit=")
-                // a machine that also builds and tests is paused for longer than one that serves
+                // Use a longer election timeout, because a build machine stalls for longer than a production machine.
                 .withProperties(Map.of("quorummq.raft.election.timeout.millis", "1500"));
         cluster = LocalCluster.create(settings, new SecureRandom(), System::nanoTime);
         n1 = cluster.nodes().get(0);
@@ -106,7 +116,7 @@ final class UpgradeIT {
         assertThat(levels()).isEqualTo(new Levels(1, Map.of("n1", able, "n2", 1, "n3", 1)));
         letLead(n1);
         install(n2, today);
-        // until the last one is new, each may have its old version again
+        // Until the last node is upgraded, every node can still be downgraded.
         assertThat(status()).contains("held back by n3 (1)", "going back: still possible to a version of level 1");
         install(n2, old);
         install(n1, old);
@@ -135,7 +145,10 @@ final class UpgradeIT {
         assertThat(cluster.command(n1, "cluster", "verify").exitCode()).isZero();
     }
 
-    /** It knows neither parameter, and would deliver both messages at once, in the default tenant's queue. */
+    /**
+     * The old leader supports neither parameter and would deliver both messages immediately to the default tenant's
+     * queue.
+     */
     private void whatTheOldLeaderWouldMisreadIsNotDone() throws Exception {
         try (var cmq = cluster.cmq(n1)) {
             cmq.createQueue("misread", Map.of()).join();
@@ -153,7 +166,7 @@ final class UpgradeIT {
         }
     }
 
-    /** Stops the node, gives it another version, and starts it again. */
+    /** Stops the node, switches it to another version, and starts it again. */
     private void install(LocalNode node, Installation version) throws Exception {
         LOG.info("{} becomes {}", node, version.equals(old) ? "old" : "new");
         disturb("install", () -> {
@@ -165,7 +178,10 @@ final class UpgradeIT {
         });
     }
 
-    /** The warm-up takes seconds of a processor at each start. The old release has none, and rejects the key. */
+    /**
+     * Disables the warm-up, which takes seconds of CPU time at each start. The old release has no warm-up and rejects
+     * the key.
+     */
     private static void skipWarmUp(LocalNode node, boolean knowsKey) throws IOException {
         var file = node.home().resolve("etc/broker.xml");
         var plugin = "ReplicationPlugin\">";
@@ -175,7 +191,7 @@ final class UpgradeIT {
                 Files.readString(file).replace(configured, plugin).replace(plugin, knowsKey ? configured : plugin));
     }
 
-    /** The launcher of an instance knows where the program is. */
+    /** Points the launcher script of an instance at the given installation. */
     private static void name(Installation version, Path launcher) throws IOException {
         var text = Files.readString(launcher).replaceFirst("installed='.*'", "installed='" + version.directory() + "'");
         Files.writeString(launcher, text);
@@ -194,7 +210,7 @@ final class UpgradeIT {
         return cluster.command(cluster.awaitLeader(PATIENCE), "cluster", "transfer", node.label());
     }
 
-    /** Returns when the cluster is whole again, and serves every protocol. */
+    /** Applies a disruption and returns once the cluster is healthy again and serves every protocol. */
     private void disturb(String what, Disturbance disturbance) throws Exception {
         load.broken(what);
         disturbance.happen();
@@ -207,7 +223,7 @@ final class UpgradeIT {
                 .noneMatch(failure -> REFUSAL.matcher(failure).find());
     }
 
-    /** As n1 says, which is new whenever it is asked. */
+    /** Returns the feature levels as reported by n1, which runs the current version whenever this is called. */
     private Levels levels() throws Exception {
         var outcome = cluster.command(n1, "cluster", "status", "--json");
         return ClusterStatus.parse(outcome.out().getBytes(UTF_8)).levels();

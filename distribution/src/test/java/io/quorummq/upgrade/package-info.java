@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** Tests of the product beside its first release, and on the files of that. */
+/** Compatibility tests that run the product alongside earlier releases and on their stored files. */
 @NullMarked
 package io.quorummq.upgrade;
 

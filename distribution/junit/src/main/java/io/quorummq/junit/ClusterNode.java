@@ -6,7 +6,7 @@ import io.quorummq.torture.cluster.LocalNode;
 import java.net.URI;
 import java.nio.file.Path;
 
-/** One node of a {@link QuorumMqCluster}, the same over its restarts. */
+/** One node of a {@link QuorumMqCluster}. The same object represents the node across restarts. */
 public final class ClusterNode {
     private final LocalNode process;
 
@@ -14,32 +14,32 @@ public final class ClusterNode {
         this.process = process;
     }
 
-    /** n1, n2 or n3. */
+    /** Returns the node's name: n1, n2 or n3. */
     public String name() {
         return process.label();
     }
 
-    /** Its own CMQ HTTP API, which forwards to the leader. */
+    /** Returns the URL of this node's CMQ HTTP API, which forwards requests to the leader. */
     public URI cmqUrl() {
         return URI.create("http://" + process.at(Port.CMQ));
     }
 
-    /** Its own admin port. */
+    /** Returns the URL of this node's admin port. */
     public URI adminUrl() {
         return URI.create("http://" + process.at(Port.ADMIN));
     }
 
-    /** Its directory, where {@code bin/quorummq} runs the commands. */
+    /** Returns the node's instance directory, in which {@code bin/quorummq} runs CLI commands. */
     public Path home() {
         return process.home();
     }
 
-    /** Whether its process runs. */
+    /** Returns whether the node's process is running. */
     public boolean isAlive() {
         return process.isAlive();
     }
 
-    /** All that it has printed and logged. */
+    /** Returns everything that the node has printed and logged. */
     public String log() {
         return process.said();
     }

@@ -22,7 +22,7 @@ import java.time.InstantSource;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A home, and the node that runs it in this process, again and again. */
+/** An instance directory and the node that runs it in this process. The node can be restarted any number of times. */
 final class EmbeddedNode {
     private static final int ATTEMPTS_MAX = 5;
 
@@ -44,11 +44,15 @@ final class EmbeddedNode {
                         ClusterPlan.ofOne(Ports.movedBy(portOffset), false));
     }
 
-    /** Takes other ports where somebody was faster, as tests that run side by side may be. */
+    /**
+     * Creates and starts a node. If another process takes one of the ports first, as can happen with parallel tests, it
+     * retries with different ports.
+     */
     static EmbeddedNode start(Installation installation, TestConfiguration configuration) throws IOException {
         for (var attempt = 1; ; attempt++) {
             var made = new EmbeddedNode(installation);
-            // system properties are those of all brokers of this process, and of the code under test
+            // Replace the placeholders with their defaults, because system properties are shared by all brokers in this
+            // process and by the code under test.
             new BrokerXml(made.home()).replace("\\$\\{quorummq\\.[^:}]+:([^}]*)}", "$1");
             configuration.applyTo(made.home());
             try {
@@ -62,7 +66,7 @@ final class EmbeddedNode {
         }
     }
 
-    /** A node that is alone serves when its start returns. */
+    /** Restarts the node. A single node is serving by the time its start returns. */
     synchronized void restart() {
         stop();
         var next = new Node(home, InstantSource.system(), random);
@@ -70,14 +74,14 @@ final class EmbeddedNode {
         try {
             next.start();
         } catch (LinkageError e) {
-            next.close(); // a node does so itself after an exception alone
+            next.close(); // The node closes itself only after an exception, not after an error.
             throw new IllegalStateException(
                     "the test's class path contains a library version that is incompatible with"
                             + " QuorumMQ; with Spring Boot, set jetty.version as described in docs/testing.md: " + e,
                     e);
         }
         node = next;
-        next.advanceClock(Duration.ZERO); // for what fell due while it was stopped
+        next.advanceClock(Duration.ZERO); // Process everything that became due while the node was stopped.
     }
 
     synchronized void advance(Duration time) {

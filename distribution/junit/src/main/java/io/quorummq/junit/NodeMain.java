@@ -3,12 +3,16 @@ package io.quorummq.junit;
 
 import io.quorummq.Main;
 
-/** The command line, in a process that ends with the one that started it: a test that is killed cannot stop its nodes. */
+/**
+ * Runs the CLI in a process that exits when its parent process does, because a test that is killed cannot stop its
+ * nodes.
+ */
 final class NodeMain {
     private NodeMain() {}
 
     public static void main(String[] args) {
-        // not by Unattended, whose logger would be made before the command has chosen the log
+        // Do not use the helper for background tasks here: its logger would be created before the command has
+        // configured logging.
         var unused = ProcessHandle.current()
                 .parent()
                 .map(test -> test.onExit().thenRun(() -> Runtime.getRuntime().halt(1)));

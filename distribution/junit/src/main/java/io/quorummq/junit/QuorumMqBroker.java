@@ -13,14 +13,17 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** A JUnit extension that runs a real node in the test's own process, on free ports, by a clock that the test can put forward. */
+/**
+ * A JUnit extension that runs a real node in the test's own process, on free ports and with a clock that the test can
+ * advance.
+ */
 public final class QuorumMqBroker extends QuorumMqExtension {
     private static final Duration ADVANCE_MAX = Duration.ofDays(36_500);
 
     private final TestConfiguration configuration;
     private volatile @Nullable EmbeddedNode node;
 
-    /** A broker that speaks all protocols. */
+    /** Creates a broker with all protocols enabled. */
     public QuorumMqBroker() {
         this(TestConfiguration.USUAL);
     }
@@ -29,12 +32,17 @@ public final class QuorumMqBroker extends QuorumMqExtension {
         this.configuration = configuration;
     }
 
-    /** Another one, the text of whose {@code broker.xml} is changed by this before it starts. */
+    /**
+     * Returns a new extension that applies the given edit to the text of {@code broker.xml} before the broker starts.
+     */
     public QuorumMqBroker withBrokerXml(UnaryOperator<String> edit) {
         return new QuorumMqBroker(configuration.with(edit));
     }
 
-    /** Puts the clock of the queues forward, and returns when the delays, leases and retention times that it passes have ended. */
+    /**
+     * Advances the queue clock, and returns once all delays, leases and retention periods that end within that time
+     * have been processed.
+     */
     public void advance(Duration time) {
         if (time.isNegative() || time.compareTo(ADVANCE_MAX) > 0) {
             throw new IllegalArgumentException("time is " + time + "; allowed: 0 to " + ADVANCE_MAX.toDays() + " days");
@@ -42,23 +50,29 @@ public final class QuorumMqBroker extends QuorumMqExtension {
         opened(node).advance(time);
     }
 
-    /** The machine's time and all that was skipped, in UTC: for code under test that is to go by the broker's time. */
+    /**
+     * Returns the broker's clock in UTC, which is the system time plus all advances. Use it for code under test that
+     * must share the broker's time.
+     */
     public Clock clock() {
         InstantSource time = () -> opened(node).clock().instant();
         return time.withZone(ZoneOffset.UTC);
     }
 
-    /** Stops the node cleanly, if it runs. */
+    /** Stops the node gracefully if it is running. */
     public void stop() {
         opened(node).stop();
     }
 
-    /** Stops the node if it runs, and starts it with the same ports, messages and clock; returns when it serves. */
+    /**
+     * Stops the node if it is running, and starts it again with the same ports, messages and clock. Returns once the
+     * node is serving.
+     */
     public void restart() {
         opened(node).restart();
     }
 
-    /** The node's directory, with {@code etc/broker.xml}, which each restart reads. */
+    /** Returns the node's instance directory. Its {@code etc/broker.xml} is read again on each restart. */
     public Path home() {
         return opened(node).home();
     }

@@ -14,7 +14,9 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** A JUnit extension that runs three nodes in processes of their own, on free ports, for the test to kill and restart. */
+/**
+ * A JUnit extension that runs three nodes in separate processes on free ports. Tests can kill and restart the nodes.
+ */
 public final class QuorumMqCluster extends QuorumMqExtension {
     private static final Duration WAIT_MAX = Duration.ofMinutes(2);
 
@@ -22,7 +24,7 @@ public final class QuorumMqCluster extends QuorumMqExtension {
     private volatile @Nullable LocalCluster cluster;
     private volatile @Nullable List<ClusterNode> nodes;
 
-    /** A cluster that speaks all protocols. */
+    /** Creates a cluster with all protocols enabled. */
     public QuorumMqCluster() {
         this(TestConfiguration.USUAL);
     }
@@ -31,17 +33,23 @@ public final class QuorumMqCluster extends QuorumMqExtension {
         this.configuration = configuration;
     }
 
-    /** Another one, where the text of each node's {@code broker.xml} is changed by this before it starts. */
+    /**
+     * Returns a new extension that applies the given edit to the text of each node's {@code broker.xml} before the node
+     * starts.
+     */
     public QuorumMqCluster withBrokerXml(UnaryOperator<String> edit) {
         return new QuorumMqCluster(configuration.with(edit));
     }
 
-    /** All three, dead or alive. */
+    /** Returns all three nodes, whether or not they are running. */
     public List<ClusterNode> nodes() {
         return opened(nodes);
     }
 
-    /** The node that leads; waits for an election, unless too few run for one. */
+    /**
+     * Returns the leader, waiting for an election if necessary. Fails immediately if too few nodes are running to elect
+     * one.
+     */
     public ClusterNode leader() {
         var alive = nodes().stream().filter(ClusterNode::isAlive).toList();
         if (alive.size() <= nodes().size() / 2) {
@@ -52,19 +60,22 @@ public final class QuorumMqCluster extends QuorumMqExtension {
         return nodes().get(local.nodes().indexOf(unchecked(() -> local.awaitLeader(WAIT_MAX))));
     }
 
-    /** As {@code kill -9}; returns when the process is gone. */
+    /** Kills the node like {@code kill -9}, and returns once the process has exited. */
     public void kill(ClusterNode node) {
         own(node).kill();
     }
 
-    /** As {@code kill}, upon which a leader hands over; returns when the process is gone. */
+    /**
+     * Stops the node gracefully like {@code kill}, and returns once the process has exited. A leader transfers
+     * leadership first.
+     */
     public void stop(ClusterNode node) {
         own(node).stop();
     }
 
     /**
-     * Stops the node if it runs, and starts it with the same ports and files. Where all nodes run then, returns when they serve and have
-     * caught up; else at once.
+     * Stops the node if it is running, and starts it again with the same ports and files. If all nodes are then
+     * running, this waits until they are serving and have caught up; otherwise it returns immediately.
      */
     public void restart(ClusterNode node) {
         stop(node);

@@ -23,13 +23,17 @@ import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * What a {@link QuorumMqBroker} and a {@link QuorumMqCluster} have in common: when they run, and how clients reach them. In a static
- * field one serves all tests of the class, in an instance field each test gets a new one.
+ * The common base of {@link QuorumMqBroker} and {@link QuorumMqCluster}, which manages their lifecycle and provides
+ * client connection details. An extension in a static field is shared by all tests of the class; in an instance field,
+ * each test gets a new one.
  */
 public abstract sealed class QuorumMqExtension
         implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback
         permits QuorumMqBroker, QuorumMqCluster {
-    /** The classes and tests under way: nested classes, and those that inherit the field, call back too. */
+    /**
+     * The test classes and tests in progress. Nested classes and classes that inherit the field also trigger the
+     * callbacks.
+     */
     private final Set<String> users = new HashSet<>();
 
     private final Map<URI, CmqClient> clients = new HashMap<>();
@@ -37,22 +41,25 @@ public abstract sealed class QuorumMqExtension
 
     QuorumMqExtension() {}
 
-    /** The user name of every protocol, an administrator's. */
+    /** Returns the user name for all protocols. The user is an administrator. */
     public String secretId() {
         return access().credential().secretId();
     }
 
-    /** The password, which also signs CMQ's requests. */
+    /** Returns the password, which is also the key for signing CMQ requests. */
     public String secretKey() {
         return access().credential().secretKey();
     }
 
-    /** JMS through the adapter, with the credential; its connections outlive restarts and failovers. */
+    /**
+     * Returns a JMS adapter connection factory that uses the credential. Its connections survive restarts and
+     * failovers.
+     */
     public ConnectionFactory connectionFactory() {
         return new QuorumMqConnectionFactory(jmsUrl(), secretId(), secretKey());
     }
 
-    /** A client of {@link #cmqUrl()}, with the credential; the extension closes it. */
+    /** Returns a client for {@link #cmqUrl()} that uses the credential. The extension closes the client. */
     public synchronized CmqClient cmq() {
         return clients.computeIfAbsent(
                 cmqUrl(),
@@ -64,47 +71,47 @@ public abstract sealed class QuorumMqExtension
                         new SecureRandom()));
     }
 
-    /** For the JMS adapter; names every node. */
+    /** Returns the URL for the JMS adapter, which lists every node. */
     public String jmsUrl() {
         return access().adapterUri();
     }
 
-    /** For Artemis' client; names every node. */
+    /** Returns the URL for the Artemis client, which lists every node. */
     public String coreUrl() {
         return access().coreUri();
     }
 
-    /** For Qpid JMS; names every node. */
+    /** Returns the URL for Qpid JMS, which lists every node. */
     public String qpidUrl() {
         return access().amqpUri();
     }
 
-    /** For the client of ActiveMQ Classic; names every node. */
+    /** Returns the URL for the ActiveMQ Classic client, which lists every node. */
     public String openWireUrl() {
         return access().openWireUri();
     }
 
-    /** For any AMQP 1.0 client, at the node that leads now. */
+    /** Returns the current leader's URL for any AMQP 1.0 client. */
     public URI amqpUrl() {
         return url("amqp", Port.AMQP);
     }
 
-    /** STOMP, at the node that leads now. */
+    /** Returns the current leader's STOMP URL. */
     public URI stompUrl() {
         return url("tcp", Port.CORE);
     }
 
-    /** MQTT, at the node that leads now. */
+    /** Returns the current leader's MQTT URL. */
     public URI mqttUrl() {
         return url("tcp", Port.CORE);
     }
 
-    /** The CMQ HTTP API, at the node that leads now. */
+    /** Returns the URL of the current leader's CMQ HTTP API. */
     public URI cmqUrl() {
         return url("http", Port.CMQ);
     }
 
-    /** The admin port of the node that leads now. */
+    /** Returns the URL of the current leader's admin port. */
     public URI adminUrl() {
         return url("http", Port.ADMIN);
     }
@@ -162,7 +169,9 @@ public abstract sealed class QuorumMqExtension
         }
     }
 
-    /** What is there only while tests run. */
+    /**
+     * Returns a component that exists only while tests are running, or throws if the extension has not been started.
+     */
     <T> T opened(@Nullable T part) {
         if (part == null) {
             throw new IllegalStateException("this " + getClass().getSimpleName()
@@ -172,14 +181,14 @@ public abstract sealed class QuorumMqExtension
         return part;
     }
 
-    /** Returns when clients are served. */
+    /** Starts the broker or cluster and returns once it is serving clients. */
     abstract void open(TemporaryInstallation installation) throws IOException;
 
-    /** Also after an {@link #open} that failed. */
+    /** Stops the broker or cluster. This is also called after a failed {@link #open}. */
     abstract void close();
 
     abstract Access access();
 
-    /** Host and port. */
+    /** Returns the leader's host and port number for the given port. */
     abstract String leaderAt(Port port);
 }

@@ -14,9 +14,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.commons.io.file.PathUtils;
 
-/** An installation made of what is on the class path, in a directory that is gone, with the homes in it, when this is closed. */
+/**
+ * An installation assembled from the class path in a temporary directory. Closing it deletes the directory, including
+ * the instance directories in it.
+ */
 final class TemporaryInstallation implements AutoCloseable {
-    /** A resource and no dependency: the test's own process keeps the logging that it has. */
+    /**
+     * The logging binding is packaged as a resource rather than a dependency, so that the test's own process keeps its
+     * logging setup.
+     */
     private static final String LOG_BINDING = "lib/log4j-slf4j2-impl.jar";
 
     private final Path directory;
@@ -25,16 +31,16 @@ final class TemporaryInstallation implements AutoCloseable {
         directory = Files.createTempDirectory("quorummq-test-").toAbsolutePath();
     }
 
-    /** Enough to make homes. */
+    /** Returns an installation with the templates needed to create instance directories. */
     Installation withTemplates() throws IOException {
         unpack("etc/broker.xml");
         unpack("etc/log4j2.properties");
         return new Installation(directory);
     }
 
-    /** Enough to run them too, by the Java and the classes of this process. */
+    /** Returns an installation that can also run nodes, using the JVM and class path of this process. */
     Installation withLauncher() throws IOException {
-        // in a file, since a class path may be longer than a command line
+        // Use an argument file, because the class path may exceed the maximum length of a command line.
         var arguments = Files.write(
                 directory.resolve("java-arguments"),
                 Stream.of(
@@ -75,7 +81,10 @@ final class TemporaryInstallation implements AutoCloseable {
         }
     }
 
-    /** Some runners, JUnit's console among them, load tests by a class loader of their own. */
+    /**
+     * Returns the class path for the nodes. Some runners, including the JUnit console launcher, load tests with their
+     * own class loader.
+     */
     private static String classPath() {
         var own = TemporaryInstallation.class.getClassLoader() instanceof URLClassLoader loader
                 ? Stream.of(loader.getURLs())
@@ -83,7 +92,7 @@ final class TemporaryInstallation implements AutoCloseable {
                 : Stream.<String>empty();
         return Stream.concat(
                         own, Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1)))
-                // Spring Boot's bridge from Log4j would form a circle with the nodes' binding
+                // Spring Boot's Log4j-to-SLF4J bridge would form a loop with the nodes' SLF4J-to-Log4j binding.
                 .filter(entry -> !entry.contains("log4j-to-slf4j"))
                 .collect(Collectors.joining(File.pathSeparator));
     }

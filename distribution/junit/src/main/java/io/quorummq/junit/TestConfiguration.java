@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/** How the {@code broker.xml} of a test differs from that of a new home; the test's own edits come last. */
+/**
+ * The changes that turn the default {@code broker.xml} into a test configuration. The test's own edits are applied
+ * last.
+ */
 record TestConfiguration(List<UnaryOperator<String>> edits) {
     static final TestConfiguration USUAL = new TestConfiguration(List.of());
 
@@ -23,7 +26,7 @@ record TestConfiguration(List<UnaryOperator<String>> edits) {
         var xml = new BrokerXml(home);
         xml.replace("protocols=CORE,[A-Z,]+;", "protocols=CORE,AMQP,OPENWIRE,STOMP,MQTT;");
         xml.replace("(key=\"push-allowed-networks\" value=\")[^\"]*", "$1127.0.0.0/8, ::1");
-        // a quarter of it is written as a reserve at the first start
+        // A quarter of this amount is written as a reserve file at the first start.
         xml.replace("<min-disk-free>\\w+", "<min-disk-free>32M");
         var file = Home.at(home).brokerXml();
         for (var edit : edits) {

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** JUnit extensions that give the tests of an application a real broker, or a cluster of three. */
+/** JUnit extensions that provide an application's tests with a real broker or a three-node cluster. */
 @NullMarked
 package io.quorummq.junit;
 

@@ -23,7 +23,10 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A broker in this process is reached by every protocol, obeys its file, and is alone with its queues and its clock. */
+/**
+ * Tests that an embedded broker is reachable over every protocol, applies its configuration, and shares neither queues
+ * nor clock with other brokers.
+ */
 final class BrokerTest {
     @RegisterExtension
     static final QuorumMqBroker broker = new QuorumMqBroker()

@@ -25,7 +25,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What falls due is there when the clock has been advanced: no receive waits here. */
+/**
+ * Tests that everything that becomes due is available as soon as the clock has been advanced. No receive in this class
+ * waits.
+ */
 final class ClockTest {
     @RegisterExtension
     static final QuorumMqBroker broker = new QuorumMqBroker();
@@ -145,7 +148,7 @@ final class ClockTest {
                     .join();
             jms.createProducer().send(jms.createTopic("news"), "hello");
 
-            // by the machine's clock the tenth attempt comes after more than eight minutes
+            // In real time, the tenth attempt would take more than eight minutes.
             await().atMost(Duration.ofMinutes(1)).until(() -> {
                 broker.advance(Duration.ofMinutes(1));
                 return posts.size() >= 10;

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** Nodes die and come back as the test says, and every client's address leads to who serves. */
+/** Tests that nodes can be killed and restarted on demand, and that every client URL reaches the current leader. */
 @Tag("slow")
 @Tag("fault")
 @Isolated

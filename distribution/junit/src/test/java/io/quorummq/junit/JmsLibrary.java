@@ -9,7 +9,7 @@ import java.time.Duration;
 import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
 import org.apache.qpid.jms.JmsConnectionFactory;
 
-/** The JMS clients, each at the address that the extension gives for it. */
+/** The JMS client libraries, each connecting to the URL that the extension provides for it. */
 enum JmsLibrary {
     ADAPTER,
     QPID,

@@ -17,12 +17,15 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** A broker starts whatever else its process does, or says why not, and leaves nothing behind. */
+/**
+ * Tests that a broker either starts regardless of other activity in its process or reports why it cannot, and that it
+ * leaves nothing behind.
+ */
 @Isolated
 final class LifetimeTest {
     @Test
     void noFilePortOrThreadStaysBehind() throws Exception {
-        use(new QuorumMqBroker()); // libraries start what all of a process share
+        use(new QuorumMqBroker()); // The first use makes libraries start their process-wide threads.
         var before = Thread.getAllStackTraces().keySet();
 
         use(new QuorumMqBroker());

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** The examples of docs/testing.md are tests of this module. */
+/** Verifies that the examples in docs/testing.md are taken from tests of this module. */
 final class ManualTest {
     @Test
     void everyExampleIsPartOfATest() throws IOException {

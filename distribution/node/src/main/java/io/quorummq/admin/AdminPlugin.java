@@ -4,7 +4,7 @@ package io.quorummq.admin;
 import io.quorummq.core.artemis.PluginSettings;
 import java.util.Map;
 
-/** Carries {@link AdminSettings} in {@code broker.xml}. */
+/** The broker plugin through which {@link AdminSettings} are configured in {@code broker.xml}. */
 public final class AdminPlugin extends PluginSettings {
     @Override
     protected Map<String, String> usual() {

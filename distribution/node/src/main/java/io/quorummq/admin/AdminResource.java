@@ -12,7 +12,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.eclipse.jetty.server.Request;
 
-/** What stands at which path of the admin port. */
+/** Defines the health and metrics endpoints of the admin port. */
 @Path("/")
 public final class AdminResource {
     private static final String JSON = "application/json";
@@ -33,28 +33,28 @@ public final class AdminResource {
         this.privateMetrics = privateMetrics;
     }
 
-    /** Whether the process answers. */
+    /** Reports that the process is alive and responding. */
     @GET
     @Path("health/live")
     public Response live() {
         return health("alive", true);
     }
 
-    /** See {@link Health#isReady}. */
+    /** Reports readiness; see {@link Health#isReady}. */
     @GET
     @Path("health/ready")
     public Response ready() {
         return health("ready", health.isReady());
     }
 
-    /** See {@link Health#isLeader}. */
+    /** Reports whether this node is the leader; see {@link Health#isLeader}. */
     @GET
     @Path("health/leader")
     public Response leader() {
         return health("leader", health.isLeader());
     }
 
-    /** The node's figures in Prometheus' text format. */
+    /** Returns the node's metrics in the Prometheus text format. */
     @GET
     @Path("metrics")
     public Response metrics() {
@@ -67,7 +67,7 @@ public final class AdminResource {
                                 + " credentials instead.\n"));
     }
 
-    /** Those that the credential of the request may see. */
+    /** Returns the metrics that the request's credential is allowed to see. */
     @GET
     @Path("metrics/private")
     public Response privateMetrics(ContainerRequestContext context) {
@@ -82,7 +82,7 @@ public final class AdminResource {
         }
     }
 
-    /** Says what there is. */
+    /** Responds to an unknown path with status 404 and the list of available paths. */
     @GET
     @Path("{other: .*}")
     public Response other() {

@@ -31,8 +31,9 @@ import org.eclipse.jetty.util.thread.QueuedThreadPool;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves {@code /health/live}, {@code /health/ready}, {@code /health/leader} and {@code /metrics} over plain HTTP and
- * without a login, by a handful of threads of its own, so that it answers when everything else is busy. The console is beside them.
+ * Serves {@code /health/live}, {@code /health/ready}, {@code /health/leader} and {@code /metrics} over plain HTTP
+ * without authentication. It uses a few dedicated threads, so that it responds even when the rest of the node is busy.
+ * The web console is served on the same port.
  */
 public final class AdminServer implements AutoCloseable {
     private static final int THREADS_MAX = 6;
@@ -49,17 +50,17 @@ public final class AdminServer implements AutoCloseable {
     private final ServerConnector plain;
     private final @Nullable ServerConnector secure;
 
-    /** Without a console, and with the same metrics for everybody. */
+    /** Creates a server without a console, which shows the same metrics to every client. */
     public AdminServer(AdminSettings settings, Health health, Supplier<String> metrics) {
         this(settings, health, metrics, anybody -> metrics.get(), (request, response, callback) -> false);
     }
 
     /**
-     * Not yet listening.
+     * Creates a server that is not yet listening.
      *
-     * @param metrics gives Prometheus' text format
-     * @param privateMetrics the same for the login of a request
-     * @param console is asked first, and must not keep the thread
+     * @param metrics supplies the public metrics in the Prometheus text format
+     * @param privateMetrics supplies the metrics for the credential of a request, in the same format
+     * @param console gets the first chance to handle each request, and must not block the thread
      */
     public AdminServer(
             AdminSettings settings,
@@ -76,7 +77,10 @@ public final class AdminServer implements AutoCloseable {
                 .orElse(null);
     }
 
-    /** Each port has its own threads: handshakes do not hold up a probe. */
+    /**
+     * Creates a connector with its own threads, so that TLS handshakes on one port do not delay a health probe on the
+     * other.
+     */
     private ServerConnector connector(Handler routes, int port, SslContextFactory.@Nullable Server tls) {
         var threads = new QueuedThreadPool(THREADS_MAX, THREADS_MIN);
         threads.setName("admin");
@@ -86,7 +90,7 @@ public final class AdminServer implements AutoCloseable {
         var http = new HttpConfiguration();
         http.setSendServerVersion(false);
         http.setRequestHeaderSize(HEADER_BYTES_MAX);
-        http.setHeaderCacheSize(0); // the cache takes 100 KB for each connection
+        http.setHeaderCacheSize(0); // The cache would take 100 KB per connection.
         var connector = new ServerConnector(
                 server, 1, 1, AbstractConnectionFactory.getFactories(tls, new HttpConnectionFactory(http)));
         connector.setHost(settings.host());
@@ -99,7 +103,7 @@ public final class AdminServer implements AutoCloseable {
         return connector;
     }
 
-    /** Listens from now on; throws {@link ConfigurationException} when the port with TLS cannot be opened. */
+    /** Starts listening. Throws {@link ConfigurationException} if the TLS port cannot be opened. */
     public void start() throws Exception {
         plain.getServer().start();
         if (secure != null) {
@@ -115,12 +119,15 @@ public final class AdminServer implements AutoCloseable {
         }
     }
 
-    /** Where it listens without TLS. */
+    /** Returns the URL of the plain HTTP port. */
     public URI endpoint() {
         return uri(plain, false);
     }
 
-    /** Where a browser finds the console, once this listens; nowhere when that is neither with TLS nor on loopback. */
+    /**
+     * Returns the URL of the console, once the server is listening. The result is empty if the console is reachable
+     * neither over TLS nor on a loopback address.
+     */
     public Optional<URI> console() {
         if (secure != null) {
             return Optional.of(uri(secure, true).resolve(Console.PATH));
@@ -147,7 +154,7 @@ public final class AdminServer implements AutoCloseable {
         }
     }
 
-    /** Beside the console, lets in what only reads. */
+    /** Routes a request to the console first. For all other paths, only GET and HEAD are allowed. */
     private static final class Routes extends Handler.Abstract {
         private static final byte[] NO_BODY = {};
 

@@ -12,24 +12,25 @@ import java.util.Optional;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
 
 /**
- * Where health, metrics and the console are served; the properties of {@link AdminPlugin}.
+ * Settings of the admin port, which serves health checks, metrics and the console. They are read from the properties of
+ * {@link AdminPlugin}.
  *
- * @param https a second port, with TLS
- * @param session how long a login to the console lasts
- * @param areMetricsPublic whether there are any without a login
+ * @param https an optional second port with TLS
+ * @param session how long a console login lasts
+ * @param areMetricsPublic whether metrics are served without authentication
  */
 public record AdminSettings(String host, int port, Optional<Https> https, Duration session, boolean areMetricsPublic) {
     private static final Duration USUAL_SESSION = Duration.ofHours(8);
 
-    /** What holds where {@code broker.xml} says nothing. */
+    /** The settings that apply if {@code broker.xml} does not specify any. */
     public static final AdminSettings DEFAULT = new AdminSettings("127.0.0.1", 9090);
 
-    /** Without TLS. */
+    /** Creates settings without TLS. */
     public AdminSettings(String host, int port) {
         this(host, port, Optional.empty(), USUAL_SESSION, true);
     }
 
-    /** The settings that these properties spell; refuses unknown keys and what is no port. */
+    /** Parses the settings from plugin properties. Unknown keys and invalid ports are rejected. */
     public static AdminSettings of(Map<String, String> properties) {
         var read = new PluginProperties(AdminPlugin.class, properties);
         var host = read.text("host").orElse(DEFAULT.host);
@@ -61,14 +62,14 @@ public record AdminSettings(String host, int port, Optional<Https> https, Durati
         return Optional.of(new Https(endpoint, Path.of(keyStore.get()), password.get()));
     }
 
-    /** A port with TLS, and the PKCS12 file with its certificate. */
+    /** A TLS port and the PKCS12 key store with its certificate. */
     public record Https(Endpoint endpoint, Path keyStore, String password) {
-        /** Reads the file; throws {@link io.quorummq.rest.http.EndpointException} when it cannot be used. */
+        /** Loads the key store. Throws {@link io.quorummq.rest.http.EndpointException} if it cannot be used. */
         public SslContextFactory.Server tls() {
             return CmqHttpServer.tls(endpoint, keyStore, password);
         }
 
-        /** Without the password. */
+        /** Returns a description that omits the password. */
         @Override
         public String toString() {
             return "Https[" + endpoint + "]";

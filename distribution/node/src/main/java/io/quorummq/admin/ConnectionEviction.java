@@ -12,13 +12,13 @@ import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.io.SocketChannelEndPoint;
 
 /**
- * Keeps room for new connections: above a limit, it closes the oldest connection of the client address that has the most. An idle
- * timeout is not enough, because a client can keep its connections busy without logging in.
+ * Limits the number of open connections by closing the oldest connection of the client address that has the most. An
+ * idle timeout is not enough, because a client can keep its connections busy without logging in.
  */
 final class ConnectionEviction implements Connection.Listener {
     private final int connectionsMax;
 
-    /** The oldest first. */
+    /** The open connections, oldest first. */
     private final Map<EndPoint, InetAddress> open = new LinkedHashMap<>();
 
     private final Map<InetAddress, Integer> countByClient = new HashMap<>();
@@ -27,7 +27,10 @@ final class ConnectionEviction implements Connection.Listener {
         this.connectionsMax = connectionsMax;
     }
 
-    /** With TLS, Jetty reports two connections for each socket; only the outer one counts. */
+    /**
+     * Registers a new connection. With TLS, Jetty reports two connections for each socket; only the outer one is
+     * counted.
+     */
     @Override
     public void onOpened(Connection connection) {
         if (connection.getEndPoint() instanceof SocketChannelEndPoint socket
@@ -41,7 +44,7 @@ final class ConnectionEviction implements Connection.Listener {
         remove(connection.getEndPoint());
     }
 
-    /** Returns the connection that has to make room. */
+    /** Registers a socket and, if the limit is exceeded, returns the connection to evict. */
     private synchronized Optional<EndPoint> add(EndPoint socket, InetAddress client) {
         if (!socket.isOpen()) {
             return Optional.empty();

@@ -1,11 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.admin;
 
-/** What a load balancer or an operator asks a node; answers at once, from any thread. */
+/**
+ * Reports the health of a node to load balancers and operators. The methods do not block and may be called from any
+ * thread.
+ */
 public interface Health {
-    /** Whether CMQ requests will be served by this node. */
+    /** Returns whether this node is ready to serve CMQ requests. */
     boolean isReady();
 
-    /** Whether JMS and AMQP are open on this node. */
+    /** Returns whether this node is the leader and accepts JMS and AMQP connections. */
     boolean isLeader();
 }

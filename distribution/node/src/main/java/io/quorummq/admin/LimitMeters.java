@@ -17,7 +17,7 @@ final class LimitMeters {
     private final MeterRegistry registry;
     private final List<Meter> meters = new ArrayList<>();
 
-    /** Keeps the values reachable: meters hold them weakly. */
+    /** Keeps the measured objects reachable, because meters hold only weak references to them. */
     private List<LimitUsage> usages = List.of();
 
     LimitMeters(MeterRegistry registry) {

@@ -21,8 +21,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The node's metrics in Prometheus' text format. The process' own figures and the depths of the queues are looked up
- * only while somebody asks.
+ * Provides the node's metrics in the Prometheus text format. Process metrics and queue depths are collected only during
+ * a scrape.
  */
 public final class Metrics implements AutoCloseable {
     private final Supplier<Optional<Broker>> active;
@@ -35,28 +35,35 @@ public final class Metrics implements AutoCloseable {
     private final LimitMeters limits = new LimitMeters(registry);
     private @Nullable JvmGcMetrics collections;
 
-    /** @param active the broker whose queues are counted, while there is one */
+    /**
+     * Creates the metrics of a node.
+     *
+     * @param active supplies the broker whose queues are reported, or empty while this node runs no broker
+     */
     public Metrics(Supplier<Optional<Broker>> active) {
         this.active = active;
     }
 
-    /** Where the parts of the node keep their own figures. */
+    /** Returns the registry in which the node's components register their own metrics. */
     public MeterRegistry registry() {
         return registry;
     }
 
-    /** Run before everything is read. */
+    /** Registers a callback that runs before each scrape. */
     public void beforeScrape(Runnable refresh) {
         refreshes.add(refresh);
     }
 
-    /** The node's figures and the default tenant's queues, as of now. */
+    /** Returns the current metrics of the node and of the default tenant's queues. */
     public synchronized String scrape() {
         var broker = active.get();
         return ofNode(broker) + ofDefault.of(TenantName.DEFAULT, "", broker);
     }
 
-    /** What this credential may see: an operator everything, another tenant than the default one its queues alone. */
+    /**
+     * Returns the metrics that a credential may see. An operator sees all metrics, while a user of a non-default tenant
+     * sees only the metrics of that tenant.
+     */
     public String scrapeFor(Credential user) {
         var broker = active.get();
         if (broker.flatMap(Broker::tenants)

@@ -16,9 +16,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.ToDoubleFunction;
 
-/** The figures of durable queues of every name, as many as a scrape bears. */
+/**
+ * Maintains per-queue meters for durable queues, whether or not CMQ callers can see them. The number of reported queues
+ * is limited to keep scrapes manageable.
+ */
 final class QueueMeters {
-    /** So many of CMQ's queues by name are always shown, and as many of all others, the fullest first. */
+    /**
+     * The number of CMQ queues that are always reported, chosen in name order. Up to the same number of the remaining
+     * queues are also reported, those with the most messages first.
+     */
     private static final int QUEUES_MAX = 2_000;
 
     private final MeterRegistry registry;
@@ -41,7 +47,7 @@ final class QueueMeters {
                 .register(registry);
     }
 
-    /** Takes the figures of now; queues that are not among them are gone. */
+    /** Updates the meters from the given statistics and removes the meters of queues that are no longer included. */
     void refresh(long time, List<QueueFigures> figures, int connected) {
         now = time;
         var all = figures.stream().filter(QueueFigures::isDurable).toList();
@@ -62,7 +68,7 @@ final class QueueMeters {
         set(connections, connected);
     }
 
-    /** A node that does not lead has none. */
+    /** Removes all queue metrics, which only the leader reports. */
     void clear() {
         show(Map.of());
         List.of(queues, omitted, connections).forEach(gauge -> gauge.register(List.of(), true));
@@ -82,7 +88,7 @@ final class QueueMeters {
         chosen.forEach((name, counts) -> shown.computeIfAbsent(name, Shown::new).counts = counts);
     }
 
-    /** One queue with its meters. */
+    /** The meters of one reported queue. */
     private final class Shown {
         private static final String DEPTH =
                 "Messages in a queue by state (visible, leased, delayed); the state paged counts how"
@@ -125,7 +131,7 @@ final class QueueMeters {
                     "quorummq.queue.dead.lettered",
                     "Messages dead-lettered or discarded by a queue since this node became the leader",
                     Counts::deadLettered);
-            // the first release has two of the counters as gauges
+            // For compatibility with the first release, which exposes two of these counters as gauges.
             gauge("quorummq.queue.moved", MOVED, Counts::added, "state", "added");
             gauge("quorummq.queue.moved", MOVED, Counts::acknowledged, "state", "acknowledged");
         }

@@ -15,7 +15,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** The metrics that name queues and tenants, in a registry of their own. */
+/** Holds the metrics that are labeled with queue or tenant names, in a separate registry. */
 final class QueueMetrics implements AutoCloseable {
     private static final int OTHERS_MAX = 2_000;
 
@@ -26,12 +26,20 @@ final class QueueMetrics implements AutoCloseable {
             .description("Messages in a durable queue that is not visible to CMQ callers, such as a subscription")
             .register(registry);
 
-    /** Of all tenants. Like the others, empty on a node that does not lead. */
+    /**
+     * Returns the metrics of all tenants. As with every scrape of this class, the result is empty unless this node is
+     * the leader.
+     */
     String ofAll(Optional<Broker> leading) {
         return scrape(leading, broker -> broker.inventory(""), any -> true);
     }
 
-    /** @param account the id of a credential, whose roles count; empty for every queue of the tenant */
+    /**
+     * Returns the metrics of one tenant.
+     *
+     * @param account the ID of the credential whose roles determine which queues are visible; empty for all queues
+     *     of the tenant
+     */
     String of(TenantName tenant, String account, Optional<Broker> leading) {
         return scrape(leading, broker -> broker.inventory(account, tenant), tenant::equals);
     }

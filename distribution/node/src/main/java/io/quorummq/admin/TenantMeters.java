@@ -14,19 +14,19 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** What each tenant uses, and may use. */
+/** Publishes the resource usage and the quotas of each tenant. */
 final class TenantMeters {
     private final MeterRegistry registry;
     private final List<Meter> shown = new ArrayList<>();
 
-    /** Meters hold what they read weakly. */
+    /** Keeps the measured objects reachable, because meters hold only weak references to them. */
     private List<Tenants.Figures> tenants = List.of();
 
     TenantMeters(MeterRegistry registry) {
         this.registry = registry;
     }
 
-    /** Shows none on a node that does not lead. */
+    /** Updates the meters of the selected tenants. No tenants are reported unless this node is the leader. */
     void refresh(Optional<Broker> leading, Predicate<TenantName> wanted) {
         shown.forEach(registry::remove);
         shown.clear();

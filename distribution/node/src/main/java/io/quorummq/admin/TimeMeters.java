@@ -18,7 +18,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Delayed messages and leases as metrics, which are there while this node has a broker. Looked up by {@link #refresh}. */
+/**
+ * Publishes metrics for delayed messages and leases while this node runs a broker. The values are updated by
+ * {@link #refresh}.
+ */
 final class TimeMeters {
     private static final Logger LOG = LoggerFactory.getLogger(TimeMeters.class);
 
@@ -30,7 +33,7 @@ final class TimeMeters {
         this.registry = registry;
     }
 
-    /** Takes the figures of this broker, as of now. */
+    /** Reads the current statistics from the broker, or removes the meters if there is no broker. */
     void refresh(Optional<Broker> broker) {
         var now = broker.flatMap(TimeMeters::ask).orElse(null);
         figures = now;

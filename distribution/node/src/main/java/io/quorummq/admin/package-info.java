@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** Health and metrics over HTTP, for operators and load balancers. */
+/** Health and metrics endpoints over HTTP, for operators and load balancers. */
 @NullMarked
 package io.quorummq.admin;
 

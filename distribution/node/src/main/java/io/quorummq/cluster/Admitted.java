@@ -5,12 +5,15 @@ import io.quorummq.replication.peer.NodeAddress;
 import java.util.LinkedHashMap;
 import java.util.UUID;
 
-/** A node that may join now: under which uuid, and where the others will look for it. */
+/**
+ * The response to admitting a node: the UUID under which it may join and the endpoint at which the other nodes will
+ * contact it.
+ */
 public record Admitted(String node, UUID member, NodeAddress address) {
     /**
-     * The answer in these bytes.
+     * Parses a serialized response.
      *
-     * @throws IllegalArgumentException if there is none
+     * @throws IllegalArgumentException if the bytes are not a valid response
      */
     public static Admitted parse(byte[] bytes) {
         var members = Json.of(Json.parse(bytes));

@@ -3,12 +3,15 @@ package io.quorummq.cluster;
 
 import java.util.LinkedHashMap;
 
-/** A backup that is whole: up to which entry of which shard's log it goes, and the hash of its files. */
+/**
+ * Describes a completed backup: the shard, the index of the last Raft log entry that it includes, and the hash of its
+ * files.
+ */
 public record BackupMade(String shard, long index, String hash) {
     /**
-     * The answer in these bytes.
+     * Parses a serialized response.
      *
-     * @throws IllegalArgumentException if there is none
+     * @throws IllegalArgumentException if the bytes are not a valid response
      */
     public static BackupMade parse(byte[] bytes) {
         var members = Json.of(Json.parse(bytes));

@@ -10,29 +10,29 @@ import java.util.Base64;
 import java.util.Map;
 
 /**
- * What a node answers whose certificate is renewed.
+ * A node's response to either step of a certificate renewal.
  *
- * @param key first: its new public key, encoded as X.509 says
- * @param until then: when the new certificate ends
+ * @param key in the first step, the node's new public key in X.509 encoding
+ * @param until in the second step, the expiration time of the new certificate
  */
 public record CertificateAnswer(String key, String until) {
     private static final String KEY = "publicKey";
     private static final String UNTIL = "validUntil";
 
-    /** The node waits for a certificate for this key. */
+    /** Creates the response of a node that is waiting for a certificate for the given public key. */
     public static CertificateAnswer key(byte[] encoded) {
         return new CertificateAnswer(Base64.getEncoder().encodeToString(encoded), "");
     }
 
-    /** The node has its certificate. */
+    /** Creates the response of a node that has installed its new certificate. */
     public static CertificateAnswer until(Instant end) {
         return new CertificateAnswer("", end.toString());
     }
 
     /**
-     * The answer in these bytes.
+     * Parses a serialized response.
      *
-     * @throws IllegalArgumentException if there is none
+     * @throws IllegalArgumentException if the bytes are not a valid response
      */
     public static CertificateAnswer parse(byte[] bytes) {
         var members = Json.of(Json.parse(bytes));
@@ -44,9 +44,9 @@ public record CertificateAnswer(String key, String until) {
     }
 
     /**
-     * The new public key.
+     * Returns the new public key.
      *
-     * @throws IllegalArgumentException if it is none
+     * @throws IllegalArgumentException if the response contains no valid public key
      */
     public PublicKey publicKey() {
         try {

@@ -15,7 +15,9 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Asks the cluster of an instance: its own node first, then any other that is there. */
+/**
+ * Sends administrative requests to the cluster of an instance. It tries the local node first and then the other nodes.
+ */
 public final class ClusterClient {
     private final Map<String, NodeAddress> nodes = new LinkedHashMap<>();
     private final Peers peers;
@@ -28,9 +30,9 @@ public final class ClusterClient {
     }
 
     /**
-     * Asks by these calls.
+     * Creates a client that sends its requests through {@code peers}.
      *
-     * @param own where the own node listens now
+     * @param own the endpoint on which the local node currently listens
      */
     public ClusterClient(ClusterConfiguration cluster, NodeAddress own, Peers peers) {
         nodes.put(cluster.self(), own);
@@ -39,15 +41,15 @@ public final class ClusterClient {
         this.user = null;
     }
 
-    /** The same, telling the nodes who asks. */
+    /** Returns a copy of this client that identifies the given user in its requests. */
     ClusterClient by(String name) {
         return new ClusterClient(nodes, peers, name);
     }
 
     /**
-     * The answer of this instance's own node, and of no other.
+     * Sends a request to the local node only and returns its response.
      *
-     * @throws ClusterException if it does not answer, or the answer is no
+     * @throws ClusterException if the node does not respond or rejects the request
      */
     public <T> T callOwn(ClusterRequest request, Duration limit, Function<byte[], T> reader) {
         var own = nodes.entrySet().iterator().next();
@@ -55,10 +57,10 @@ public final class ClusterClient {
     }
 
     /**
-     * The answer of the first node that gives one. What is no question is put to another node only when the one before certainly did
-     * nothing.
+     * Returns the response of the first node that serves the request. A request that is not read-only is retried on
+     * another node only if the previous node certainly did not execute it.
      *
-     * @throws ClusterException if nobody answers, or the answer is no
+     * @throws ClusterException if no node responds or the request is rejected
      */
     public <T> T call(ClusterRequest request, Duration limit, Function<byte[], T> reader) {
         var sent = user == null ? request : request.with(ClusterRequest.BY, user);

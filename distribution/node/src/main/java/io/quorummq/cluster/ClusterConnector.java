@@ -4,17 +4,17 @@ package io.quorummq.cluster;
 import io.quorummq.config.Home;
 import io.quorummq.replication.identity.ClusterConfiguration;
 
-/** Connects a command to the running cluster of its instance. */
+/** Connects a CLI command to the running cluster that its instance belongs to. */
 @FunctionalInterface
 public interface ClusterConnector {
-    /** Opens connections when they are needed, with the certificate of the instance where it has one. */
+    /** Opens a session. Connections are established on demand and use the instance's certificate if it has one. */
     Session open(Home home);
 
-    /** Held by one command. */
+    /** The connection of one CLI command to the cluster. */
     interface Session extends AutoCloseable {
         ClusterClient client();
 
-        /** What the instance was told of its cluster. */
+        /** Returns the cluster configuration of the instance. */
         ClusterConfiguration cluster();
 
         @Override

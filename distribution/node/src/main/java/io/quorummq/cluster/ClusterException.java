@@ -1,7 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cluster;
 
-/** What a command asked was not done, or nobody can tell; the message is one line for the operator. */
+/**
+ * Thrown when a cluster request failed or its outcome is unknown. The message is a single line intended for the
+ * operator.
+ */
 public final class ClusterException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
@@ -12,7 +15,7 @@ public final class ClusterException extends RuntimeException {
         this.isRefusal = isRefusal;
     }
 
-    /** Whether a node said no, so that certainly nothing was done. */
+    /** Returns whether a node rejected the request, in which case it certainly had no effect. */
     public boolean isRefusal() {
         return isRefusal;
     }

@@ -6,50 +6,72 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * What a command asks of the cluster, {@code {"command": "replace", "node": "n2"}}: the request of the service {@value #SERVICE} on
- * the port between nodes. A node that does not lead forwards what only the leader can do.
+ * An administrative request to the cluster, such as {@code {"command": "replace", "node": "n2"}}. It is sent to the
+ * service {@value #SERVICE} on the peer port. A follower forwards requests that only the leader can execute.
  */
 public record ClusterRequest(String command, Map<String, String> arguments) {
-    /** The service that serves these requests. */
+    /** The name of the peer service that handles these requests. */
     public static final String SERVICE = "cluster";
 
-    /** Answered by a {@link ClusterStatus}, by a node that knows no leader with what it knows itself. */
+    /** Requests a {@link ClusterStatus}. A node that knows no leader responds with its local view. */
     public static final String STATUS = "status";
-    /** Arguments {@value #NODE} and {@value #ADDRESS}; answered by an {@link Admitted}. */
+    /** Adds a node. Takes {@value #NODE} and {@value #ADDRESS}; the response is an {@link Admitted}. */
     public static final String ADD = "add";
-    /** Arguments {@value #NODE}, and {@value #ADDRESS} where it changes; answered by an {@link Admitted}. */
+    /**
+     * Replaces a node. Takes {@value #NODE}, and {@value #ADDRESS} if the endpoint changes; the response is an
+     * {@link Admitted}.
+     */
     public static final String REPLACE = "replace";
-    /** Argument {@value #NODE}; answered by an empty object once the node has no vote any more. */
+    /**
+     * Removes a node. Takes {@value #NODE}; the response is an empty object, sent once the node is no longer a voting
+     * member.
+     */
     public static final String REMOVE = "remove";
-    /** Argument {@value #NODE}; answered by a {@link Transferred} once that node was elected and serves, or does not. */
+    /**
+     * Transfers leadership. Takes {@value #NODE}; the response is a {@link Transferred}, sent once that node has been
+     * elected and has either started serving or failed to.
+     */
     public static final String TRANSFER = "transfer";
-    /** Answered by a {@link VerifyReport}. */
+    /** Verifies the replicas. The response is a {@link VerifyReport}. */
     public static final String VERIFY = "verify";
-    /** Argument {@value #DIRECTORY} on the machine of the node that is asked; answered by a {@link BackupMade}. */
+    /**
+     * Writes a backup. Takes {@value #DIRECTORY}, a path on the machine of the receiving node; the response is a
+     * {@link BackupMade}.
+     */
     public static final String BACKUP = "backup";
-    /** Answered by term and index of an entry behind all that was acknowledged; asked between nodes. */
+    /**
+     * Requests the term and index of a log entry that follows all acknowledged writes. Only nodes send this request.
+     */
     public static final String BARRIER = "barrier";
-    /** Answered by a {@link CredentialListing}. */
+    /** Lists the credentials. The response is a {@link CredentialListing}. */
     public static final String CREDENTIAL_LIST = "credential-list";
-    /** Arguments {@value #SECRET_ID} and {@value #SECRET_KEY}; answered by an empty object. */
+    /** Adds a credential. Takes {@value #SECRET_ID} and {@value #SECRET_KEY}; the response is an empty object. */
     public static final String CREDENTIAL_ADD = "credential-add";
-    /** The same with {@value #ROLES}; a name of its own, since nodes of the first release would add it without, to do everything. */
+    /**
+     * Adds a credential with {@value #ROLES}. This is a separate command because nodes of the first release would
+     * ignore the roles and create an unrestricted credential.
+     */
     public static final String CREDENTIAL_ADD_WITH_ROLES = "credential-add-with-roles";
 
-    /** A command of its own: a leader that knows no tenants would pass over the argument, and make a credential for everything. */
+    /**
+     * Adds a credential to a tenant. This is a separate command because a leader without tenant support would ignore
+     * the tenant argument and create a credential with access to everything.
+     */
     public static final String CREDENTIAL_ADD_TO_TENANT = "credential-add-to-tenant";
 
     /**
-     * Argument {@value #SECRET_ID}, and what is to change: {@value #ROLES}, {@value #DROP_OLDER_KEY}, then {@value #SECRET_KEY}, beside which
-     * the one before stays valid. Answered by an empty object.
+     * Updates a credential. Takes {@value #SECRET_ID} and the changes, applied in this order: {@value #ROLES},
+     * {@value #DROP_OLDER_KEY}, and {@value #SECRET_KEY}, which adds a key while the previous one stays valid. The
+     * response is an empty object.
      */
     public static final String CREDENTIAL_SET = "credential-set";
-    /** Argument {@value #SECRET_ID}; answered by an empty object. */
+    /** Removes a credential. Takes {@value #SECRET_ID}; the response is an empty object. */
     public static final String CREDENTIAL_REMOVE = "credential-remove";
 
     /**
-     * Argument {@value #NODE}; answered by that node with a new public key as {@link CertificateAnswer}. With {@value #CERTIFICATE} for
-     * that key and {@value #AUTHORITY}, both in PEM, it puts them in force.
+     * Renews a node's certificate in two steps. Given {@value #NODE}, that node responds with a new public key in a
+     * {@link CertificateAnswer}. Given also a {@value #CERTIFICATE} for that key and the {@value #AUTHORITY}, both in
+     * PEM format, the node installs them.
      */
     public static final String RENEW = "renew";
 
@@ -59,12 +81,12 @@ public record ClusterRequest(String command, Map<String, String> arguments) {
     public static final String SECRET_ID = "secretId";
     public static final String TENANT = "tenant";
     public static final String SECRET_KEY = "secretKey";
-    /** Names with commas between them. */
+    /** The argument that holds comma-separated role names. */
     public static final String ROLES = "roles";
-    /** Who asks, in words, for the audit log; any request may have it. */
+    /** The argument that describes the requester for the audit log. Any request may include it. */
     public static final String BY = "by";
 
-    /** Of any value. */
+    /** A flag argument; its value is ignored. */
     public static final String DROP_OLDER_KEY = "dropOlderKey";
 
     public static final String CERTIFICATE = "certificate";
@@ -72,17 +94,17 @@ public record ClusterRequest(String command, Map<String, String> arguments) {
 
     private static final String COMMAND = "command";
 
-    /** Copies the map. */
+    /** Makes a defensive copy of the arguments. */
     public ClusterRequest {
         arguments = Map.copyOf(arguments);
     }
 
-    /** A request without arguments. */
+    /** Creates a request without arguments. */
     public static ClusterRequest of(String command) {
         return new ClusterRequest(command, Map.of());
     }
 
-    /** The request that adds this credential, in the oldest form that says all of it. */
+    /** Creates a request to add the credential, using the oldest command that can express all of its properties. */
     public static ClusterRequest adding(Credential added) {
         var roles = added.roles();
         var request = added.tenant().isDefault()
@@ -93,14 +115,14 @@ public record ClusterRequest(String command, Map<String, String> arguments) {
                 .with(SECRET_KEY, added.secretKey());
     }
 
-    /** The same with an argument more. */
+    /** Returns a copy of this request with an additional argument. */
     public ClusterRequest with(String name, String value) {
         var more = new LinkedHashMap<>(arguments);
         more.put(name, value);
         return new ClusterRequest(command, more);
     }
 
-    /** A value that must be there; {@link IllegalArgumentException} when it is not. */
+    /** Returns a required argument, or throws {@link IllegalArgumentException} if it is missing. */
     public String argument(String name) {
         var value = arguments.get(name);
         if (value == null) {
@@ -109,15 +131,18 @@ public record ClusterRequest(String command, Map<String, String> arguments) {
         return value;
     }
 
-    /** Whether asking twice does no harm, so that another node may be asked when one does not answer. */
+    /**
+     * Returns whether the request is read-only, so that it can safely be retried on another node if one does not
+     * respond.
+     */
     boolean isQuestion() {
         return command.equals(STATUS) || command.equals(CREDENTIAL_LIST) || command.equals(VERIFY);
     }
 
     /**
-     * The request in these bytes.
+     * Parses a serialized request.
      *
-     * @throws IllegalArgumentException if there is none
+     * @throws IllegalArgumentException if the bytes are not a valid request
      */
     public static ClusterRequest parse(byte[] bytes) {
         var members = Json.parse(bytes);
@@ -137,7 +162,7 @@ public record ClusterRequest(String command, Map<String, String> arguments) {
         return Json.bytes(members);
     }
 
-    /** Never the arguments: a secret must not reach a log. */
+    /** Omits the arguments, so that secrets never appear in a log. */
     @Override
     public String toString() {
         return "ClusterRequest[" + command + "]";

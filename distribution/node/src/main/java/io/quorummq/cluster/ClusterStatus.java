@@ -10,17 +10,18 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How the cluster is, as one node sees it; of the other replicas it knows more when it is the leader.
+ * The status of the cluster as seen by one node. The leader has more information about the other replicas than a
+ * follower does.
  *
- * @param level the one in force, see {@link Levels}
+ * @param level the cluster's current feature level; see {@link Levels}
  */
 public record ClusterStatus(String cluster, List<ShardStatus> shards, List<String> warnings, int level) {
-    /** What an index or a lag is that nobody knows. */
+    /** The value of an index or a lag that is not known. */
     public static final long UNKNOWN = -1;
 
-    /** How one shard is; leader is null when nobody leads. */
+    /** The status of one shard. The leader is null if the shard has no leader. */
     public record ShardStatus(String shard, @Nullable String leader, long term, List<ReplicaStatus> replicas) {
-        /** Copies the list. */
+        /** Makes a defensive copy of the list. */
         public ShardStatus {
             replicas = List.copyOf(replicas);
         }
@@ -49,16 +50,17 @@ public record ClusterStatus(String cluster, List<ShardStatus> shards, List<Strin
     }
 
     /**
-     * How one replica is.
+     * The status of one replica.
      *
-     * @param role {@value #LEADER}, {@value #FOLLOWER} or {@value #JOINING}; another word where it has no vote
-     * @param applied index of the last entry that is in its files
-     * @param fsynced index of the last entry that is on its disk
-     * @param lagEntries how many entries of the leader it lacks
-     * @param lagBytes about how many bytes these are
-     * @param clockAheadSeconds how far its wall clock is ahead of the cluster's time; null where that is not known
-     * @param state in words: {@value #OK}, or what is wrong or still to be done
-     * @param level the highest that its node could do, or {@link Levels#UNKNOWN}
+     * @param role {@value #LEADER}, {@value #FOLLOWER} or {@value #JOINING}; other values denote non-voting
+     *     replicas
+     * @param applied the index of the last log entry applied to the replica's files
+     * @param fsynced the index of the last log entry synced to the replica's disk
+     * @param lagEntries the number of entries by which the replica is behind the leader
+     * @param lagBytes the approximate size of those entries
+     * @param clockAheadSeconds how far the node's wall clock is ahead of the cluster time; null if unknown
+     * @param state {@value #OK}, or a description of a problem or of pending work
+     * @param level the highest feature level that the node supports, or {@link Levels#UNKNOWN}
      */
     public record ReplicaStatus(
             String id,
@@ -75,21 +77,23 @@ public record ClusterStatus(String cluster, List<ShardStatus> shards, List<Strin
             @Nullable Machine machine) {
         public static final String LEADER = "leader";
         public static final String FOLLOWER = "follower";
-        /** Admitted, and has no vote yet. */
+        /** The role of a node that has been admitted but is not yet a voting member. */
         public static final String JOINING = "joining";
 
         public static final String OK = "ok";
 
-        /** How the state of a node begins that must not lead, since its acceptors would not open. */
+        /**
+         * The prefix of the state of a node that must not become the leader because it could not open its acceptors.
+         */
         public static final String CANNOT_SERVE = "cannot serve JMS and AMQP";
 
-        /** The state of a leader whose engine is not up yet. */
+        /** The state of a leader whose engine is still starting. */
         public static final String OPENING = "opens its queues";
 
-        /** Under load there is always an entry on its way. */
+        /** The largest lag that counts as up to date. Under load, some entries are always in flight. */
         private static final long LAG_ENTRIES_MAX = 200;
 
-        /** Of a node whose machine is unknown. */
+        /** Creates a status without information about the node's machine. */
         public ReplicaStatus(
                 String id,
                 String uuid,
@@ -117,12 +121,12 @@ public record ClusterStatus(String cluster, List<ShardStatus> shards, List<Strin
                     null);
         }
 
-        /** Whether it votes, and has what the others have. */
+        /** Returns whether the replica is a voting member and has caught up with the leader. */
         public boolean isUpToDate() {
             return (role.equals(LEADER) || role.equals(FOLLOWER)) && lagEntries >= 0 && lagEntries <= LAG_ENTRIES_MAX;
         }
 
-        /** The same, with what it lacks. */
+        /** Returns a copy of this status with the given lag. */
         public ReplicaStatus withLag(long entries, long bytes) {
             return new ReplicaStatus(
                     id,
@@ -175,38 +179,38 @@ public record ClusterStatus(String cluster, List<ShardStatus> shards, List<Strin
         }
     }
 
-    /** Copies the lists. */
+    /** Makes defensive copies of the lists. */
     public ClusterStatus {
         shards = List.copyOf(shards);
         warnings = List.copyOf(warnings);
     }
 
-    /** What the nodes could do. */
+    /** Returns the current feature level and the levels that the nodes support. */
     public Levels levels() {
         return Levels.of(
                 level,
                 shards.stream().flatMap(shard -> shard.replicas().stream()).toList());
     }
 
-    /** The first release tells none. */
+    /** Reads the feature level. Nodes of the first release do not report one. */
     private static int levelOf(Json json) {
         return Math.toIntExact(json.number("level", LastLeader.FIRST_LEVEL));
     }
 
-    /** Whether somebody leads each shard. */
+    /** Returns whether every shard has a leader. */
     public boolean isLed() {
         return shards.stream().allMatch(shard -> shard.leader() != null);
     }
 
-    /** The replicas of this node, one for each shard. */
+    /** Returns the replicas of the given node, one for each shard. */
     public Stream<ReplicaStatus> replicas(String label) {
         return shards.stream().flatMap(shard -> shard.replica(label).stream());
     }
 
     /**
-     * The answer in these bytes.
+     * Parses a serialized response.
      *
-     * @throws IllegalArgumentException if there is none
+     * @throws IllegalArgumentException if the bytes are not a valid response
      */
     public static ClusterStatus parse(byte[] bytes) {
         var json = Json.of(Json.parse(bytes));

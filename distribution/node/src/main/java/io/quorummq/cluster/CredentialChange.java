@@ -7,17 +7,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is to change of a credential; null is what stays.
+ * An update to a credential. Null components leave the corresponding property unchanged.
  *
- * @param roles all that it is to have
- * @param isOlderKeyDropped whether its newest key is to be the only one; then comes the new one
- * @param newKey valid beside the one before
+ * @param roles the complete new list of roles
+ * @param isOlderKeyDropped whether to keep only the newest key; this is applied before a new key is added
+ * @param newKey a key to add; the previous key stays valid
  */
 public record CredentialChange(
         @Nullable List<String> roles,
         boolean isOlderKeyDropped,
         @Nullable String newKey) {
-    /** What a request asks for. */
+    /** Extracts the update from a request. */
     public static CredentialChange of(ClusterRequest request) {
         var arguments = request.arguments();
         return new CredentialChange(
@@ -26,7 +26,7 @@ public record CredentialChange(
                 arguments.get(ClusterRequest.SECRET_KEY));
     }
 
-    /** The roles that a request names; null when it is not about roles. */
+    /** Returns the roles listed in a request, or null if the request has no roles argument. */
     public static @Nullable List<String> roles(ClusterRequest request) {
         var roles = request.arguments().get(ClusterRequest.ROLES);
         return roles == null
@@ -36,7 +36,7 @@ public record CredentialChange(
                         .toList();
     }
 
-    /** The request that asks for this. */
+    /** Creates the request that applies this update to the given credential. */
     public ClusterRequest request(String secretId) {
         var request = ClusterRequest.of(ClusterRequest.CREDENTIAL_SET).with(ClusterRequest.SECRET_ID, secretId);
         if (roles != null) {
@@ -48,7 +48,10 @@ public record CredentialChange(
         return newKey == null ? request : request.with(ClusterRequest.SECRET_KEY, newKey);
     }
 
-    /** The credential as it is afterwards; refuses with {@link io.quorummq.core.credential.CredentialException}. */
+    /**
+     * Returns the updated credential, or throws {@link io.quorummq.core.credential.CredentialException} if the update
+     * is invalid.
+     */
     public Credential applyTo(Credential before) {
         var after = roles == null ? before : before.withRoles(roles);
         after = isOlderKeyDropped ? after.withoutOlderKey() : after;

@@ -10,17 +10,17 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** All credentials of the cluster, in their order. */
+/** The response that lists all credentials of the cluster, in order. */
 public record CredentialListing(List<Credential> credentials) {
-    /** Copies the list. */
+    /** Makes a defensive copy of the list. */
     public CredentialListing {
         credentials = List.copyOf(credentials);
     }
 
     /**
-     * The answer in these bytes.
+     * Parses a serialized response.
      *
-     * @throws IllegalArgumentException if there is none
+     * @throws IllegalArgumentException if the bytes are not a valid response
      */
     public static CredentialListing parse(byte[] bytes) {
         return new CredentialListing(Json.of(Json.parse(bytes)).objects("credentials").stream()
@@ -28,7 +28,7 @@ public record CredentialListing(List<Credential> credentials) {
                 .toList());
     }
 
-    /** Nodes of the first release say nothing of roles: there are none, then. */
+    /** Parses one credential. Nodes of the first release omit the roles, which are then null. */
     private static Credential credential(Json one) {
         var roles = one.textsOrNull("roles");
         return new Credential(

@@ -14,7 +14,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** One JSON object as maps, lists, strings, longs, doubles and booleans; members that are null stay in the map. */
+/**
+ * A JSON object represented by maps, lists, strings, longs, doubles and booleans. Members whose value is null are kept
+ * in the map.
+ */
 public final class Json {
     private static final JsonFactory FACTORY = new JsonFactory();
 
@@ -24,7 +27,7 @@ public final class Json {
         this.members = members;
     }
 
-    /** Fails with {@link IllegalArgumentException} if these bytes are no JSON object. */
+    /** Parses a JSON object, or throws {@link IllegalArgumentException} if the bytes are not one. */
     public static Map<String, Object> parse(byte[] bytes) {
         try (var parser = FACTORY.createParser(bytes)) {
             if (parser.nextToken() != JsonToken.START_OBJECT) {
@@ -40,7 +43,7 @@ public final class Json {
         }
     }
 
-    /** One object, written as by {@link #write}. */
+    /** Serializes an object using {@link #write}. */
     public static byte[] bytes(Map<String, ?> members) {
         var bytes = new ByteArrayOutputStream();
         try (var generator = FACTORY.createGenerator(bytes)) {
@@ -51,7 +54,7 @@ public final class Json {
         return bytes.toByteArray();
     }
 
-    /** The members of an object, to be taken by their names. */
+    /** Wraps the members of an object for typed access by name. */
     static Json of(Map<String, Object> members) {
         return new Json(members);
     }
@@ -76,7 +79,7 @@ public final class Json {
         throw missing(name, "a number");
     }
 
-    /** As {@link #number}, or this one where there is none. */
+    /** Like {@link #number}, but returns the given default if the member is absent. */
     long number(String name, long absent) {
         return members.get(name) == null ? absent : number(name);
     }
@@ -93,7 +96,7 @@ public final class Json {
         throw missing(name, "true or false");
     }
 
-    /** The objects of a list; none where there is no such list. */
+    /** Returns the objects in an array member, or an empty list if there is no such array. */
     List<Json> objects(String name) {
         var objects = new ArrayList<Json>();
         if (members.get(name) instanceof List<?> items) {
@@ -104,14 +107,14 @@ public final class Json {
         return objects;
     }
 
-    /** The texts of a list; none where there is no such list. */
+    /** Returns the strings in an array member, or an empty list if there is no such array. */
     List<String> texts(String name) {
         return members.get(name) instanceof List<?> items
                 ? items.stream().map(String::valueOf).toList()
                 : List.of();
     }
 
-    /** The texts of a list, which may not be there. */
+    /** Returns the strings in an array member, or null if there is no such array. */
     @Nullable
     List<String> textsOrNull(String name) {
         return members.get(name) instanceof List<?> ? texts(name) : null;
@@ -130,7 +133,7 @@ public final class Json {
         return new IllegalArgumentException(name + "=" + members.get(name) + "; expected: " + expected);
     }
 
-    /** The object at whose start the parser is. */
+    /** Reads the object at whose start token the parser is positioned. */
     public static Map<String, Object> object(JsonParser parser) throws IOException {
         var object = new LinkedHashMap<String, Object>();
         for (var name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
@@ -165,7 +168,9 @@ public final class Json {
         };
     }
 
-    /** Writes maps, lists, numbers, truths and null as they are, and anything else as its text. */
+    /**
+     * Writes maps, lists, numbers, booleans and null as the corresponding JSON values, and any other value as a string.
+     */
     public static void write(JsonGenerator json, @Nullable Object value) throws IOException {
         if (value instanceof Map<?, ?> object) {
             json.writeStartObject();

@@ -9,38 +9,43 @@ import java.util.Optional;
 import java.util.function.IntPredicate;
 
 /**
- * What the nodes of a cluster understand of each other's records and requests.
+ * The feature levels of a cluster and its nodes. A feature level determines which records and requests the nodes may
+ * exchange.
  *
- * @param inForce only what nodes of this level understand is written
- * @param nodes the highest that each node could do, by its label; {@value #UNKNOWN} where it does not answer
+ * @param inForce the cluster's current level; nodes write only data that this level supports
+ * @param nodes the highest level that each node supports, by node label; {@value #UNKNOWN} for a node that does not
+ *     respond
  */
 public record Levels(int inForce, Map<String, Integer> nodes) {
     public static final int UNKNOWN = -1;
 
-    /** Copies the map. */
+    /** Makes a defensive copy of the map. */
     public Levels {
         nodes = Map.copyOf(nodes);
     }
 
-    /** Of a node that is being replaced and its successor the lower one counts. */
+    /**
+     * Collects the levels of the replicas. While a node is being replaced, the lower of its own and its replacement's
+     * level is used.
+     */
     public static Levels of(int inForce, List<ReplicaStatus> replicas) {
         var nodes = new HashMap<String, Integer>();
         replicas.forEach(replica -> nodes.merge(replica.id(), replica.level(), Math::min));
         return new Levels(inForce, nodes);
     }
 
-    /** The highest that every node is known to be able to do. */
+    /** Returns the highest level that every node is known to support. */
     public int possible() {
         return nodes.values().stream().mapToInt(Integer::intValue).min().orElse(inForce);
     }
 
-    /** The nodes but for which the level would rise. */
+    /** Returns the nodes that prevent the feature level from being raised. */
     public List<String> heldBackBy() {
         var best = nodes.values().stream().mapToInt(Integer::intValue).max().orElse(inForce);
         return best > inForce ? nodes(level -> level < best) : List.of();
     }
 
-    /** In words, which nodes do not understand what is written now. */
+    /** Returns a warning that names the nodes that do not support the current feature level, if there are any. */
     public Optional<String> trouble() {
         var tooOld = nodes(level -> level != UNKNOWN && level < inForce);
         return tooOld.isEmpty()

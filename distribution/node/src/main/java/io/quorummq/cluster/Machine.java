@@ -5,9 +5,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node tells of the place where it runs.
+ * Information that a node reports about its machine.
  *
- * @param console the URL of its web console; empty when that is closed
+ * @param console the URL of the node's web console; empty if the console is not available
  * @param memory null if the node runs a version that does not report it
  */
 public record Machine(
@@ -24,7 +24,7 @@ public record Machine(
         }
     }
 
-    /** Null for a node that does not answer, or is of the first release. */
+    /** Parses the information. Returns null for a node that did not respond or runs the first release. */
     static @Nullable Machine of(Json json) {
         var console = json.textOrNull("console");
         return console == null

@@ -12,13 +12,13 @@ import org.jspecify.annotations.Nullable;
  * @param alarm {@code clear}, {@code throttling} or {@code rejecting}
  */
 public record MemoryStatus(long heapLiveBytes, long heapMaxBytes, String alarm) {
-    /** The current status of this node. */
+    /** Returns the current status of this node. */
     public static MemoryStatus of(MemoryAlarm alarm) {
         return new MemoryStatus(
                 alarm.liveBytes(), alarm.heapBytes(), alarm.state().name().toLowerCase(Locale.ROOT));
     }
 
-    /** Null for a node whose version does not report its memory. */
+    /** Parses the status. Returns null for a node whose version does not report its memory. */
     static @Nullable MemoryStatus of(Json json) {
         var alarm = json.textOrNull("memoryAlarm");
         return alarm == null

@@ -11,7 +11,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 
-/** Connects to the port between nodes, which serves commands too: whoever can read an instance's files may use it. */
+/**
+ * Connects CLI commands to the peer port, which also serves administrative requests. Anyone who can read the files of
+ * an instance can use it.
+ */
 public final class PeerConnector implements ClusterConnector {
     @Override
     public Session open(Home home) {
@@ -30,7 +33,10 @@ public final class PeerConnector implements ClusterConnector {
         }
     }
 
-    /** Where the running node says it is; it may have been started on another port than the file's. */
+    /**
+     * Returns the endpoint that the running node published, because it may have been started on a different port than
+     * the configured one. Falls back to the configured endpoint.
+     */
     private static NodeAddress own(Home home, ClusterConfiguration cluster) throws IOException {
         try {
             return NodeAddress.of(Files.readString(home.peerEndpoint()).strip());

@@ -5,18 +5,18 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * What came of a leadership that was handed over. No refusal, even if it came to nothing: after one the next node would be asked for the
- * same.
+ * The result of a leadership transfer. A transfer whose target cannot serve is reported here rather than as a
+ * rejection, because the client would retry a rejected request on the next node.
  *
- * @param trouble why the node that was elected does not serve, in words; empty if it does
+ * @param trouble the reason why the elected node is not serving; empty if it is
  */
 public record Transferred(String trouble) {
     private static final String TROUBLE = "trouble";
 
     /**
-     * The answer in these bytes.
+     * Parses a serialized response.
      *
-     * @throws IllegalArgumentException if there is none
+     * @throws IllegalArgumentException if the bytes are not a valid response
      */
     public static Transferred parse(byte[] bytes) {
         return new Transferred(

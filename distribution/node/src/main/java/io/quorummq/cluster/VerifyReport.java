@@ -5,11 +5,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Whether all replicas hold the same, for each shard: the hashes of their tables at one index, and what reading their files found. */
+/**
+ * Reports whether the replicas of each shard hold identical data. It contains the hashes of their file tables at a
+ * common log index and any corruption found while reading their files.
+ */
 public record VerifyReport(boolean isAgreed, List<ShardReport> shards) {
-    /** What one shard's replicas say at the same index of its log. */
+    /** The reports of one shard's replicas, all taken at the same log index. */
     public record ShardReport(String shard, long index, List<ReplicaReport> replicas) {
-        /** Copies the list. */
+        /** Makes a defensive copy of the list. */
         public ShardReport {
             replicas = List.copyOf(replicas);
         }
@@ -25,14 +28,14 @@ public record VerifyReport(boolean isAgreed, List<ShardReport> shards) {
     }
 
     /**
-     * What one replica says.
+     * The verification result of one replica.
      *
-     * @param hash of its whole table; empty when it has none
-     * @param state in words: {@code ok}, or what is wrong
-     * @param damage one line for each damaged place
+     * @param hash the hash of the replica's entire file table; empty if unavailable
+     * @param state {@code ok}, or a description of the problem
+     * @param damage one line for each corrupt location
      */
     public record ReplicaReport(String id, String hash, String state, List<String> damage) {
-        /** Copies the list. */
+        /** Makes a defensive copy of the list. */
         public ReplicaReport {
             damage = List.copyOf(damage);
         }
@@ -47,15 +50,15 @@ public record VerifyReport(boolean isAgreed, List<ShardReport> shards) {
         }
     }
 
-    /** Copies the list. */
+    /** Makes a defensive copy of the list. */
     public VerifyReport {
         shards = List.copyOf(shards);
     }
 
     /**
-     * The answer in these bytes.
+     * Parses a serialized response.
      *
-     * @throws IllegalArgumentException if there is none
+     * @throws IllegalArgumentException if the bytes are not a valid response
      */
     public static VerifyReport parse(byte[] bytes) {
         var json = Json.of(Json.parse(bytes));

@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** What commands ask of a running cluster and what it answers, and how a command finds a node that answers. */
+/**
+ * The administrative requests that CLI commands send to a running cluster, their responses, and the client that finds a
+ * responsive node.
+ */
 @NullMarked
 package io.quorummq.cluster;
 

@@ -18,9 +18,12 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** An instance directory of Apache Artemis, whose configuration new homes take over. It is only read. */
+/**
+ * An Apache Artemis instance directory whose configuration is migrated to new QuorumMQ instances. The directory is
+ * never modified.
+ */
 public record ArtemisInstance(Path directory) {
-    /** Refuses what is none. */
+    /** Rejects a directory that is not an Artemis instance. */
     public ArtemisInstance {
         if (!Files.isReadable(directory.resolve("etc").resolve("broker.xml"))) {
             throw new ConfigurationException("--from " + directory
@@ -29,12 +32,15 @@ public record ArtemisInstance(Path directory) {
         }
     }
 
-    /** Gives a new home the files of {@code etc/}, those that they refer to, and the jars of {@code lib/} in place of its own. */
+    /**
+     * Copies the files in {@code etc/}, the files that they refer to, and the JAR files in {@code lib/} to a new
+     * instance directory, replacing its own files.
+     */
     public void copyTo(Home home) {
         var old = Home.at(directory);
         copyBesides(old, home);
         copy(old.brokerXml(), home.brokerXml());
-        // otherwise, deleting login.config from the new instance would activate these users
+        // Otherwise, deleting login.config from the new instance would activate these users.
         if (new LoginModules(old).isDormant(UserFiles.usualIn(old).users())) {
             new DurableFile(UserFiles.usualIn(home).users()).delete();
         }
@@ -44,7 +50,7 @@ public record ArtemisInstance(Path directory) {
         }
     }
 
-    /** A warning for each file that the configuration of a new home still reads from outside that home. */
+    /** Returns a warning for each file outside the new instance directory that its configuration still refers to. */
     public static List<Finding> filesOutside(Home home) {
         return referencedFiles(home).stream()
                 .filter(file -> !file.startsWith(home.directory()) && Files.exists(file))
@@ -54,7 +60,7 @@ public record ArtemisInstance(Path directory) {
                 .toList();
     }
 
-    /** The includes, key stores and user files that the configuration names. */
+    /** Returns the included files, key stores and user files that the configuration refers to. */
     static Set<Path> referencedFiles(Home instance) {
         var files = new TreeSet<>(ReferencedFiles.of(instance.brokerXml(), instance.directory()));
         files.addAll(new LoginModules(instance).named());
@@ -78,7 +84,7 @@ public record ArtemisInstance(Path directory) {
     }
 
     private static void copy(Path from, Path to) {
-        // packages of Linux have etc/ elsewhere, and a link to it
+        // Follow links, because Linux packages install etc/ elsewhere and link to it.
         try (var all = Files.walk(from, FileVisitOption.FOLLOW_LINKS)) {
             for (var file : (Iterable<Path>) all::iterator) {
                 var name = from.relativize(file);

@@ -6,7 +6,7 @@ import java.util.List;
 
 /** The users of an Artemis instance that the first leader imports, with their roles. */
 public record ArtemisUsers(List<Credential> credentials) {
-    /** Copies the list. */
+    /** Makes a defensive copy of the list. */
     public ArtemisUsers {
         credentials = List.copyOf(credentials);
     }

@@ -22,11 +22,13 @@ import org.xml.sax.InputSource;
 import org.xml.sax.SAXException;
 
 /**
- * What in a node's {@code broker.xml} must be alike on all nodes of a cluster, since any of them may lead: addresses, settings,
- * diverts, sizes; not names, ports, directories and plugins, which are a node's own.
+ * A fingerprint of the {@code broker.xml} settings that must be identical on all nodes, because any node may become the
+ * leader. It covers addresses, settings, diverts and sizes, but not node-specific names, ports, directories and
+ * plugins.
  *
- * @param hash of all that must be alike
- * @param journalFileBytes fixed for the life of a cluster: Artemis moves journal files of another size away
+ * @param hash the hash of all settings that must be identical
+ * @param journalFileBytes the journal file size, which is fixed for the lifetime of a cluster because Artemis moves
+ *     journal files of a different size aside
  */
 public record BrokerBehaviour(String hash, long journalFileBytes) {
     private static final int HASH_BYTES = 8;
@@ -44,10 +46,10 @@ public record BrokerBehaviour(String hash, long journalFileBytes) {
             "disk-scan-period");
 
     /**
-     * Reads the file, with Artemis' own idea of the journal's file size.
+     * Computes the fingerprint of a configuration, given the journal file size as Artemis resolves it.
      *
-     * @param included the files that it includes, which count as a whole
-     * @param properties the entries of {@code broker.properties} that must be alike
+     * @param included the included files, whose entire contents are hashed
+     * @param properties the entries of {@code broker.properties} that must be identical on all nodes
      */
     public static BrokerBehaviour of(Path brokerXml, List<Path> included, String properties, long journalFileBytes) {
         try {
@@ -68,7 +70,10 @@ public record BrokerBehaviour(String hash, long journalFileBytes) {
         }
     }
 
-    /** Comments, white space and the order of attributes do not matter; the order of elements does. */
+    /**
+     * Appends the canonical form of an element. Comments, whitespace and attribute order are ignored, but element order
+     * is significant.
+     */
     private static void append(Element element, StringBuilder text) {
         if (OWN.contains(element.getLocalName() == null ? element.getTagName() : element.getLocalName())) {
             return;

@@ -46,13 +46,13 @@ import org.bouncycastle.util.io.pem.PemObject;
 import org.bouncycastle.util.io.pem.PemObjectGenerator;
 
 /**
- * Who says which nodes belong to a cluster: signs the certificate by which each node shows itself to the others. Its key lies on one
- * instance only, the one that can admit nodes.
+ * The cluster's certificate authority (CA), which signs the certificates that nodes use to authenticate to each other.
+ * Its private key is stored in only one instance directory, from which new nodes can be added.
  */
 public final class CertificateAuthority {
     private static final Duration AUTHORITY_LIFE = Duration.ofDays(3652);
     private static final Duration NODE_LIFE = Duration.ofDays(730);
-    /** Clocks of other machines may be behind ours. */
+    /** Certificates are backdated by this amount, because the clocks of other machines may be behind. */
     private static final Duration CLOCKS_APART_MAX = Duration.ofHours(1);
 
     private static final int SERIAL_BITS = 127;
@@ -79,7 +79,7 @@ public final class CertificateAuthority {
         this.random = random;
     }
 
-    /** A new one, valid for ten years. */
+    /** Creates a new CA that is valid for ten years. */
     static CertificateAuthority create(UUID clusterId, InstantSource clock, SecureRandom random) {
         var pair = newPair(random);
         var certificate =
@@ -103,7 +103,7 @@ public final class CertificateAuthority {
         }
     }
 
-    /** The one whose key lies in this directory; refuses a directory without it. */
+    /** Loads the CA from a directory. Fails if the directory does not contain the CA's private key. */
     public static CertificateAuthority read(Path directory, InstantSource clock, SecureRandom random) {
         var certificate = parsed(directory.resolve(CERTIFICATE), X509CertificateHolder.class);
         var keyInfo = parsed(directory.resolve(KEY), PrivateKeyInfo.class);
@@ -116,12 +116,15 @@ public final class CertificateAuthority {
         }
     }
 
-    /** Writes what lets the instance of this directory sign for further nodes. */
+    /** Writes the CA's private key to a directory, so that its instance can sign certificates for additional nodes. */
     void writeKey(Path directory) {
         new DurableFile(directory.resolve(KEY)).write(pem(pkcs8(key)));
     }
 
-    /** With a further certificate for the same key, where this one would end before those of nodes do; both are trusted. */
+    /**
+     * Returns this CA, with a new certificate for the same key if the current one would expire before a newly issued
+     * node certificate. Both CA certificates are then trusted.
+     */
     private CertificateAuthority lasting() throws IOException {
         var end = certificate.getNotAfter().toInstant();
         if (end.isAfter(clock.instant().plus(NODE_LIFE))) {
@@ -132,7 +135,10 @@ public final class CertificateAuthority {
         return new CertificateAuthority(next, pem(next) + pem(certificate), key, clock, random);
     }
 
-    /** Writes key and certificate of a node, valid for two years, and by whom it is to know the others. */
+    /**
+     * Writes a node's private key, its certificate, which is valid for two years, and the CA certificates with which it
+     * verifies the other nodes.
+     */
     public void issue(String label, String host, Path directory) {
         var pair = newPair(random);
         var signed = certify(label, host, pair.getPublic());
@@ -141,7 +147,7 @@ public final class CertificateAuthority {
         new DurableFile(directory.resolve(CERTIFICATE)).write(trusted);
     }
 
-    /** The certificate of a node for a key that it has drawn itself, in PEM. */
+    /** Returns a certificate in PEM format for a public key that the node generated itself. */
     public String certify(String label, String host, PublicKey holder) {
         try {
             var extensions = new JcaX509ExtensionUtils();
@@ -162,7 +168,7 @@ public final class CertificateAuthority {
         }
     }
 
-    /** By whom a node is to know the others, in PEM. */
+    /** Returns the CA certificates that nodes trust, in PEM format. */
     public String trusted() {
         return trusted;
     }

@@ -19,14 +19,20 @@ import java.util.UUID;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Makes the instance directories of a whole cluster, and later of one more node. Each can be copied to its machine. */
+/**
+ * Creates the instance directories for a new cluster, or for a node that joins an existing one. Each directory can then
+ * be copied to its machine.
+ */
 public final class ClusterMaker {
     private final HomeMaker homes;
     private final FirstCredential firstCredential;
     private final InstantSource clock;
     private final SecureRandom random;
 
-    /** Takes templates from this installation; draws ids and keys from the source of the credential. */
+    /**
+     * Creates an initializer that reads templates from the given installation and generates IDs and keys with the
+     * random source of the initial credential.
+     */
     public ClusterMaker(Installation installation, FirstCredential firstCredential, InstantSource clock) {
         this.homes = new HomeMaker(installation, firstCredential);
         this.firstCredential = firstCredential;
@@ -34,7 +40,7 @@ public final class ClusterMaker {
         this.random = firstCredential.random();
     }
 
-    /** A cluster of one, in this directory itself. */
+    /** Creates a single-node cluster directly in the given directory. */
     public Home createOne(Path directory, ClusterPlan plan) {
         if (plan.nodes().size() != 1) {
             throw new IllegalArgumentException(
@@ -44,15 +50,15 @@ public final class ClusterMaker {
         return make(plan, label -> directory).get(0);
     }
 
-    /** A directory for each node below this one, named after it; refuses a directory that is not empty. */
+    /** Creates one subdirectory per node, named after the node. Fails if the directory is not empty. */
     public List<Home> create(Path directory, ClusterPlan plan) {
         homes.requireEmpty(directory);
         return make(plan, directory::resolve);
     }
 
     /**
-     * The directory of a node that is to join the cluster of an instance: configured as that one is, with a certificate of the same
-     * authority, but without a token.
+     * Creates the instance directory for a node that will join the cluster of an existing instance. It gets the same
+     * configuration and a certificate from the same CA, but no bootstrap token.
      */
     public Home createJoining(Home existing, NodeOption node, Path directory, int portOffset) {
         homes.requireEmpty(directory);
@@ -87,7 +93,7 @@ public final class ClusterMaker {
         var members = new LinkedHashMap<String, UUID>();
         plan.nodes().keySet().forEach(label -> members.put(label, uuid()));
         var instances = new LinkedHashMap<String, Instance>();
-        // all of it decided, and refused, before anything is written
+        // Compute and validate everything before writing any file.
         plan.nodes()
                 .forEach((label, node) -> instances.put(
                         label,
@@ -124,7 +130,7 @@ public final class ClusterMaker {
 
     private static String text(Path file) {
         try {
-            // leaves a text that is no XML as it is
+            // This also works for files that are not XML, which are returned unchanged.
             return XmlFile.read(file);
         } catch (IOException e) {
             throw new ConfigurationException("cannot read " + file + ": " + e, e);

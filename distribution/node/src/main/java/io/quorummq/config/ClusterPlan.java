@@ -10,14 +10,20 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** A cluster that is to be made: where each of its nodes will be, and whether they show each other certificates. */
+/**
+ * The specification of a new cluster: the endpoint of each node and whether the nodes authenticate each other with TLS
+ * certificates.
+ */
 public record ClusterPlan(Map<String, PlannedNode> nodes, boolean isTls) {
     private static final String LOOPBACK = "127.0.0.1";
 
-    /** Where a node listens for the others, and its other ports. */
+    /** The peer endpoint and the other ports of a planned node. */
     public record PlannedNode(NodeAddress address, Ports ports) {}
 
-    /** Copies the map; refuses nodes that could not reach each other. Certificates are made off loopback in any case. */
+    /**
+     * Copies the map and rejects nodes that could not reach each other. TLS is always enabled if the nodes are not on
+     * loopback addresses.
+     */
     public ClusterPlan {
         nodes = Collections.unmodifiableMap(new LinkedHashMap<>(nodes));
         var addresses = new LinkedHashMap<NodeAddress, String>();
@@ -32,12 +38,15 @@ public record ClusterPlan(Map<String, PlannedNode> nodes, boolean isTls) {
         isTls = isTls || addresses.keySet().stream().anyMatch(address -> !isLoopback(address));
     }
 
-    /** One node, for this machine. */
+    /** Plans a single node on this machine. */
     public static ClusterPlan ofOne(Ports ports, boolean isTls) {
         return onThisMachine(1, ports, isTls);
     }
 
-    /** Nodes n1, n2 and so on, all on this machine, the ports of each one higher than those of the one before. */
+    /**
+     * Plans the nodes n1, n2 and so on, all on this machine. The port numbers increase by one from each node to the
+     * next.
+     */
     public static ClusterPlan onThisMachine(int count, Ports ports, boolean isTls) {
         if (count < 1 || count > ClusterConfiguration.NODES_MAX) {
             throw new ConfigurationException("--nodes " + count + "; allowed: 1 to " + ClusterConfiguration.NODES_MAX);
@@ -51,9 +60,9 @@ public record ClusterPlan(Map<String, PlannedNode> nodes, boolean isTls) {
     }
 
     /**
-     * Nodes on machines of their own.
+     * Plans nodes that run on separate machines.
      *
-     * @param texts {@code ID=HOST} or {@code ID=HOST:PORT} each
+     * @param texts one {@code ID=HOST} or {@code ID=HOST:PORT} per node
      */
     public static ClusterPlan onMachines(List<String> texts, Ports ports, boolean isTls) {
         if (texts.size() > ClusterConfiguration.NODES_MAX) {
@@ -70,7 +79,7 @@ public record ClusterPlan(Map<String, PlannedNode> nodes, boolean isTls) {
         return new ClusterPlan(nodes, isTls);
     }
 
-    /** Written into the files of all nodes, so it must be known now. */
+    /** Returns the Raft port. It must be known in advance, because it is written to the configuration of every node. */
     private static int raftPort(Ports ports) {
         var port = ports.number(Port.RAFT, Port.RAFT.usual());
         if (port == 0) {
@@ -86,7 +95,9 @@ public record ClusterPlan(Map<String, PlannedNode> nodes, boolean isTls) {
         return new HostName(address.host()).isLoopback();
     }
 
-    /** A node on loopback is there for those on its own machine only. */
+    /**
+     * Rejects a mix of loopback and other endpoints, because a node on loopback is reachable only from its own machine.
+     */
     static void requireReachable(Map<NodeAddress, String> nodes) {
         var onLoopback = nodes.keySet().stream().filter(ClusterPlan::isLoopback).findFirst();
         var elsewhere =

@@ -7,7 +7,7 @@ import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
 
-/** The credential that a new home begins with: the environment's, else one drawn by lot. */
+/** Provides the initial credential of a new instance, either from environment variables or randomly generated. */
 public final class FirstCredential {
     private static final String ID = "QUORUMMQ_SECRET_ID";
     private static final String KEY = "QUORUMMQ_SECRET_KEY";
@@ -18,13 +18,13 @@ public final class FirstCredential {
     private final Map<String, String> environment;
     private final SecureRandom random;
 
-    /** Looks into this environment, draws from this source. */
+    /** Creates a provider that uses the given environment variables and random source. */
     public FirstCredential(Map<String, String> environment, SecureRandom random) {
         this.environment = environment;
         this.random = random;
     }
 
-    /** Refuses an environment that has one half of a credential. */
+    /** Returns the initial credential. Fails if the environment sets only one of the ID and the key. */
     public Credential get() {
         var id = environment.getOrDefault(ID, "").strip();
         var key = environment.getOrDefault(KEY, "").strip();
@@ -42,12 +42,12 @@ public final class FirstCredential {
         return credential.withRoles(List.of(Credential.ADMINISTRATOR));
     }
 
-    /** Where everything of a new home is drawn from. */
+    /** Returns the random source for all IDs and keys of a new instance. */
     SecureRandom random() {
         return random;
     }
 
-    /** A credential that can sign, of about 190 random bits each in id and key. */
+    /** Generates a credential that can sign requests. The ID and the key each contain about 190 random bits. */
     public static Credential generated(SecureRandom random) {
         return new Credential(SIGNING_PREFIX + text(random), text(random));
     }

@@ -8,11 +8,17 @@ import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Ports that nobody on this machine uses now. All are held until the last is found, so that no two are alike. */
+/**
+ * Finds unused ports on this machine. Each port stays reserved until this object is closed, so that no port is returned
+ * twice.
+ */
 final class FreePorts implements AutoCloseable {
     private final List<Socket> held = new ArrayList<>();
 
-    /** Free on every address of this machine. Nobody listens there meanwhile: no client is let in by mistake. */
+    /**
+     * Returns a port that is free on all local addresses. The port is bound but not listened on, so that no client can
+     * connect by mistake.
+     */
     int next() {
         var socket = new Socket();
         held.add(socket);

@@ -3,59 +3,59 @@ package io.quorummq.config;
 
 import java.nio.file.Path;
 
-/** Where everything of one node lies on the disk; says where things are, makes nothing. */
+/** The layout of a node's instance directory. This class only resolves paths and never creates files. */
 public record Home(Path directory) {
-    /** The home at this path, which is made absolute. */
+    /** Returns the instance directory at the given path, converted to an absolute path. */
     public static Home at(Path directory) {
         return new Home(directory.toAbsolutePath().normalize());
     }
 
-    /** The node's configuration, an Artemis file. */
+    /** Returns the path of the node's main configuration file, which is in the Artemis format. */
     public Path brokerXml() {
         return etc().resolve("broker.xml");
     }
 
-    /** What is logged, and where. */
+    /** Returns the path of the logging configuration. */
     public Path logConfiguration() {
         return etc().resolve("log4j2.properties");
     }
 
-    /** Who may use the node. */
+    /** Returns the path of the credential file. */
     public Path credentials() {
         return etc().resolve("credential");
     }
 
-    /** Which cluster the node belongs to, and where its nodes are. */
+    /** Returns the path of the file that identifies the node's cluster and lists the endpoints of its nodes. */
     public Path cluster() {
         return etc().resolve("cluster.properties");
     }
 
-    /** Certificates and keys of the port between nodes; TLS is in force where there are any. */
+    /** Returns the directory with the certificates and keys of the peer port. TLS is enabled if it contains any. */
     public Path tls() {
         return etc().resolve("tls");
     }
 
-    /** What an operator may edit. */
+    /** Returns the directory with the configuration files that an operator may edit. */
     public Path etc() {
         return directory.resolve("etc");
     }
 
-    /** Messages and everything else that must not be lost. */
+    /** Returns the directory with the messages and all other durable state. */
     public Path data() {
         return directory.resolve("data");
     }
 
-    /** Log files. */
+    /** Returns the directory with the log files. */
     public Path log() {
         return directory.resolve("log");
     }
 
-    /** Jars of the operator's own plugins. */
+    /** Returns the directory with the JAR files of the operator's plugins. */
     public Path lib() {
         return directory.resolve("lib");
     }
 
-    /** The command that starts this very instance; only homes made by {@code create} have one. */
+    /** Returns the path of this instance's launcher script. Only instances set up by {@code create} have one. */
     public Path launcher() {
         return bin().resolve("quorummq");
     }
@@ -64,17 +64,22 @@ public record Home(Path directory) {
         return directory.resolve("bin");
     }
 
-    /** Where the running node's CMQ API is; written when it is ready, for the commands that call it. */
+    /**
+     * Returns the file to which the running node writes its CMQ API endpoint once it is ready, for use by CLI commands.
+     */
     public Path cmqEndpoint() {
         return data().resolve("cmq-endpoint");
     }
 
-    /** Where the running node listens for the others, as {@code host:port}; written when it does, for the commands that call it. */
+    /**
+     * Returns the file to which the running node writes its peer endpoint as {@code host:port} once it is listening,
+     * for use by CLI commands.
+     */
     public Path peerEndpoint() {
         return data().resolve("peer-endpoint");
     }
 
-    /** Held by the process that runs this home. */
+    /** Returns the file that is locked by the process running this instance. */
     Path lock() {
         return data().resolve("node.lock");
     }

@@ -12,7 +12,10 @@ import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
 
-/** The right to be the one process that runs a home; ends with the process, however it ends. */
+/**
+ * An exclusive lock that ensures only one process uses an instance directory. The lock is released when the process
+ * exits for any reason.
+ */
 public final class HomeLock implements AutoCloseable {
     private final FileChannel channel;
 
@@ -20,7 +23,7 @@ public final class HomeLock implements AutoCloseable {
         this.channel = channel;
     }
 
-    /** Refuses a home that another process runs. */
+    /** Acquires the lock. Fails if another process is using the instance directory. */
     public static HomeLock of(Home home) {
         FileChannel channel;
         try {

@@ -22,8 +22,8 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * Makes homes from the installation's templates. What it writes only the owner may read. A file that exists is never
- * changed.
+ * Creates instance directories from the templates of the installation. New files are readable only by their owner, and
+ * existing files are never modified.
  */
 public final class HomeMaker {
     private static final String ONLY_NODE = "n1";
@@ -31,15 +31,16 @@ public final class HomeMaker {
     private final Installation installation;
     private final FirstCredential firstCredential;
 
-    /** Takes templates from this installation. */
+    /** Creates an initializer that reads templates from the given installation. */
     public HomeMaker(Installation installation, FirstCredential firstCredential) {
         this.installation = installation;
         this.firstCredential = firstCredential;
     }
 
     /**
-     * Adds directories and configuration where the home lacks them, with the usual ports. A home that is made by this becomes a
-     * cluster of one; one that was in use never gets another token, or its lost data would seem never to have been.
+     * Creates any missing directories and configuration files, using the default ports. A new instance becomes a
+     * single-node cluster. An instance that has been used never gets another bootstrap token, because that would hide
+     * the loss of its data.
      */
     public void complete(Home home) {
         try {
@@ -60,7 +61,7 @@ public final class HomeMaker {
             if (!Files.exists(home.logConfiguration())) {
                 write(home.logConfiguration(), logConfiguration(), "rw-------");
             }
-            // last: where it is, the home was made
+            // Write broker.xml last, because its presence marks the instance directory as complete.
             if (isNew) {
                 write(home.brokerXml(), brokerXml(Ports.USUAL), "rw-------");
             }
@@ -70,7 +71,7 @@ public final class HomeMaker {
         }
     }
 
-    /** Gives a home without credentials its first one, which is the result; empty when it has its file already. */
+    /** Creates and returns the initial credential, or returns empty if the instance already has a credential file. */
     public Optional<Credential> addFirstCredential(Home home) {
         if (Files.exists(home.credentials())) {
             return Optional.empty();
@@ -80,7 +81,7 @@ public final class HomeMaker {
         return Optional.of(credential);
     }
 
-    /** Refuses a directory that holds something. */
+    /** Fails unless the path is absent or an empty directory. */
     void requireEmpty(Path directory) {
         try {
             if (Files.exists(directory) && !isEmptyDirectory(directory)) {
@@ -91,7 +92,7 @@ public final class HomeMaker {
         }
     }
 
-    /** A whole new home with a launcher of its own. */
+    /** Creates a complete instance directory, including its launcher script. */
     void make(Home home, Instance instance) {
         try {
             makeDirectories(home);
@@ -115,7 +116,7 @@ public final class HomeMaker {
         }
     }
 
-    /** The template with these ports. */
+    /** Returns the broker configuration template with the given ports filled in. */
     String brokerXml(Ports ports) {
         return PortPlaceholders.of(template("broker.xml")).with(ports);
     }
@@ -124,7 +125,7 @@ public final class HomeMaker {
         return template("log4j2.properties");
     }
 
-    /** A directory that only its owner may enter; one that exists is left as it is. */
+    /** Creates a directory that only its owner can access. An existing directory is left unchanged. */
     void makeDirectory(Path directory) {
         try {
             OwnerOnly.makeDirectory(directory);
@@ -140,7 +141,10 @@ public final class HomeMaker {
         makeDirectory(home.log());
     }
 
-    /** The token first: a crash between the two leaves a token that the next try replaces. */
+    /**
+     * Bootstraps a single-node cluster. The token is written before the cluster configuration, so a crash in between
+     * leaves only a token, which the next attempt replaces.
+     */
     private void beginClusterOfOne(Home home) {
         var clusterId = uuid();
         var address = ClusterPlan.ofOne(Ports.USUAL, false).addresses();
@@ -169,7 +173,10 @@ public final class HomeMaker {
         }
     }
 
-    /** Finds its home by its own place, so that the directory can be copied to another machine. */
+    /**
+     * Returns the launcher script. It locates the instance directory relative to its own path, so that the directory
+     * can be copied to another machine.
+     */
     private String launcherText() {
         return """
             #!/bin/sh

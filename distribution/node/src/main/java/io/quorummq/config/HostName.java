@@ -5,7 +5,10 @@ import io.quorummq.core.ConfigurationException;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** A machine as another one calls it: a name or an address, judged by its text alone, without asking the network. */
+/**
+ * A host name or IP address by which other nodes reach a machine. It is classified by its text alone, without DNS
+ * lookups.
+ */
 record HostName(String text) {
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9]([A-Za-z0-9.-]{0,251}[A-Za-z0-9])?");
     private static final Pattern IPV4 =
@@ -14,7 +17,7 @@ record HostName(String text) {
     private static final Set<String> EVERYWHERE = Set.of("0.0.0.0", "::", "0:0:0:0:0:0:0:0");
     private static final Set<String> LOOPBACK = Set.of("localhost", "::1", "0:0:0:0:0:0:0:1");
 
-    /** Refuses what no other node could connect to. */
+    /** Parses a host, rejecting values that other nodes could not connect to. */
     static HostName checked(String text, String source) {
         var host = new HostName(text);
         if (!NAME.matcher(text).matches() && !host.isIpv6()) {

@@ -4,11 +4,11 @@ package io.quorummq.config;
 import io.quorummq.core.ConfigurationException;
 import java.nio.file.Path;
 
-/** The directory with bin/, lib/ and etc/ that this program was started from. */
+/** The installation directory from which this program was started. It contains bin/, lib/ and etc/. */
 public record Installation(Path directory) {
     private static final String PROPERTY = "quorummq.app";
 
-    /** As the launcher told it. */
+    /** Returns the installation directory that the launcher script passed in a system property. */
     public static Installation ofThisProcess() {
         var directory = System.getProperty(PROPERTY);
         if (directory == null) {
@@ -18,7 +18,7 @@ public record Installation(Path directory) {
         return new Installation(Path.of(directory));
     }
 
-    /** What a new home's etc/ is copied from. */
+    /** Returns the path of a template for the etc/ directory of a new instance. */
     Path template(String name) {
         return directory.resolve("etc").resolve(name);
     }

@@ -8,10 +8,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What goes into a new instance directory.
+ * The contents of a new instance directory.
  *
- * @param token null for a node that comes later, and is to be admitted
- * @param credentials those the cluster begins with; the replicated ones count as soon as the node has them
+ * @param token the bootstrap token; null for a node that joins later and must be admitted
+ * @param credentials the initial credentials of the cluster; the replicated credentials take precedence as soon as
+ *     the node has them
  */
 record Instance(
         ClusterConfiguration cluster,

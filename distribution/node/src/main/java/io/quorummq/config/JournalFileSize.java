@@ -9,7 +9,10 @@ import io.quorummq.core.file.XmlFile;
 import java.io.IOException;
 import java.util.regex.Pattern;
 
-/** The size of the journal's files in the configuration of a home: that of the files which it is to begin with. */
+/**
+ * Aligns the journal file size in an instance's configuration with the size of the journal files that are being
+ * imported.
+ */
 public final class JournalFileSize {
     private static final Pattern ELEMENT = Pattern.compile("(<journal-file-size>)[^<]*(</journal-file-size>)");
 
@@ -22,7 +25,7 @@ public final class JournalFileSize {
     }
 
     /**
-     * Whether the configuration says it already.
+     * Returns whether the configuration already specifies the required size.
      *
      * @throws ConfigurationException if a node could not start with the configuration
      */
@@ -31,9 +34,10 @@ public final class JournalFileSize {
     }
 
     /**
-     * Writes it where the configuration says another one; answers whether it did.
+     * Updates the configuration if it specifies a different size, and returns whether it was changed.
      *
-     * @throws ConfigurationException if it says none, and the usual one is another
+     * @throws ConfigurationException if the configuration specifies no size and the default differs from the
+     *     required size
      */
     public boolean settle() throws IOException {
         if (isSettled()) {

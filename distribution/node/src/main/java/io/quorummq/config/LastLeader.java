@@ -7,26 +7,30 @@ import java.io.UncheckedIOException;
 import java.util.Properties;
 
 /**
- * What the last leader went by, as it is kept in the cluster's files: each node that comes to lead reads it before it writes anything.
+ * The configuration fingerprint and feature level of the most recent leader, stored in the replicated files. Each new
+ * leader reads this record before it writes anything.
  *
- * @param label of that node
- * @param level the cluster's, see {@code docs/decisions/0019-levels.md}
+ * @param label the label of the node that was the leader
+ * @param level the cluster's feature level; see {@code docs/decisions/0019-levels.md}
  */
 public record LastLeader(String label, BrokerBehaviour behaviour, int level) {
-    /** The level of a cluster in which there may be nodes that know of none. */
+    /** The feature level of a cluster that may contain nodes without support for feature levels. */
     public static final int FIRST_LEVEL = 1;
 
-    /** Stands where the first release expects a number. It refuses to lead, then, and gives this reason. */
+    /**
+     * Stored in a property that the first release parses as a number. A node of that release then fails to become the
+     * leader and reports this text as the reason.
+     */
     static final String TOO_OLD = "this node's version is too old for its cluster";
 
     private static final String LEADER = "leader";
     private static final String HASH = "hash";
     private static final String LEVEL = "level";
     private static final String JOURNAL_FILE_BYTES = "journal-file-bytes";
-    /** The same for nodes that know of levels. */
+    /** The property from which nodes that support feature levels read the journal file size. */
     private static final String JOURNAL_FILE_SIZE = "journal-file-size";
 
-    /** Reads what {@link #text} wrote, or the first release. */
+    /** Parses a record written by {@link #text} or by the first release. */
     public static LastLeader of(String text) {
         var properties = new Properties();
         try {
@@ -42,12 +46,15 @@ public record LastLeader(String label, BrokerBehaviour behaviour, int level) {
                 Integer.parseInt(properties.getProperty(LEVEL, Integer.toString(FIRST_LEVEL))));
     }
 
-    /** Whether this is how a node of the first release fails, whatever it is asked, that has read a file of a higher level. */
+    /**
+     * Returns whether this is the error with which a node of the first release fails every request after it has read a
+     * record of a higher feature level.
+     */
     public static boolean isTooOld(Throwable failure) {
         return String.valueOf(failure.getMessage()).contains(TOO_OLD);
     }
 
-    /** As it is kept. */
+    /** Returns the stored form of this record. */
     public String text() {
         var journalFileBytes = Long.toString(behaviour.journalFileBytes());
         return String.join(

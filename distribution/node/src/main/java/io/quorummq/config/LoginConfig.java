@@ -32,7 +32,7 @@ final class LoginConfig {
 
     /** One login module of a domain, and the file and line that declare it. */
     record Declaration(String place, String domain, AppConfigurationEntry entry) {
-        /** The class name without its package. */
+        /** Returns the module's class name without its package. */
         String name() {
             var name = entry.getLoginModuleName();
             return name.substring(name.lastIndexOf('.') + 1);
@@ -44,7 +44,7 @@ final class LoginConfig {
     }
 
     /**
-     * The modules of all domains, in the order of the file.
+     * Returns the modules of all domains, in file order.
      *
      * @throws ConfigurationException if the file cannot be read or parsed
      */
@@ -71,7 +71,7 @@ final class LoginConfig {
         }
     }
 
-    /** The JDK accepts bytes that are not UTF-8, as in an old comment. */
+    /** Reads the file leniently, because the JDK accepts invalid UTF-8, for example in an old comment. */
     private static String text(Path file) throws IOException {
         var bytes = Files.readAllBytes(file);
         try {
@@ -81,7 +81,10 @@ final class LoginConfig {
         }
     }
 
-    /** The parser reads only files, and fails on placeholders that Artemis' start script would have set. */
+    /**
+     * Parses the text, using a temporary copy if it differs from the file. The JDK's parser reads only files, and it
+     * fails on placeholders that the Artemis start script would have set.
+     */
     private static Configuration parse(Path file, String text) throws IOException, NoSuchAlgorithmException {
         var bytes = text.getBytes(UTF_8);
         if (Arrays.equals(bytes, Files.readAllBytes(file))) {
@@ -99,7 +102,10 @@ final class LoginConfig {
         return Configuration.getInstance("JavaLoginConfig", new URIParameter(file.toUri()));
     }
 
-    /** The lines on which the modules of each domain begin. The parser can neither list domains nor name lines. */
+    /**
+     * Returns the line numbers of the modules in each domain. The JDK's parser can neither list domains nor report line
+     * numbers.
+     */
     private static Map<String, List<Integer>> moduleLines(String text) throws IOException {
         var tokens = new StreamTokenizer(new StringReader(text));
         "$_-*".chars().forEach(character -> tokens.wordChars(character, character));

@@ -22,8 +22,8 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
- * Decides which user files Artemis accepted logins from: those that a {@code PropertiesLoginModule} of the active JAAS domain names.
- * A login configuration that cannot be read yields no users.
+ * Determines the user files from which Artemis accepted logins: those named by a {@code PropertiesLoginModule} in the
+ * active JAAS domain. If the login configuration cannot be read, there are no users.
  */
 final class LoginModules {
     private static final String OF_FILES = "PropertiesLoginModule";
@@ -38,10 +38,10 @@ final class LoginModules {
     private final List<Finding> findings = new ArrayList<>();
     private State state = State.KNOWN;
 
-    /** Whether the login configuration tells which users are active. */
+    /** Indicates whether the active users can be determined from the login configuration. */
     enum State {
         KNOWN,
-        /** There is none, and the files with Artemis' usual names are assumed to be active. */
+        /** There is no login configuration, so the files with the Artemis default names are assumed to be active. */
         ABSENT,
         UNREADABLE
     }
@@ -64,22 +64,22 @@ final class LoginModules {
         return state;
     }
 
-    /** The files whose users are imported, in the order in which Artemis tried them. */
+    /** Returns the files whose users are imported, in the order in which Artemis tried them. */
     List<UserFiles> active() {
         return List.copyOf(active);
     }
 
-    /** The user and role files that the active domain names, even where their users are not imported. */
+    /** Returns the user and role files that the active domain refers to, even if their users are not imported. */
     Set<Path> named() {
         return Set.copyOf(named);
     }
 
-    /** Whether Artemis certainly accepted no login from this file. */
+    /** Returns whether it is certain that Artemis accepted no logins from this file. */
     boolean isDormant(Path users) {
         return state == State.KNOWN && !named.contains(users);
     }
 
-    /** The modules and settings that have no effect. */
+    /** Returns the findings about modules and settings that have no effect. */
     List<Finding> findings() {
         return List.copyOf(findings);
     }
@@ -138,7 +138,10 @@ final class LoginModules {
         }
     }
 
-    /** Another module that a user of this one also had to pass. JAAS stops at a sufficient module that succeeds. */
+    /**
+     * Returns another module that users of this module also had to pass, if there is one. JAAS stops at the first
+     * sufficient module that succeeds.
+     */
     private static Optional<Declaration> alsoRequired(List<Declaration> modules, int index) {
         var end = modules.get(index).entry().getControlFlag().equals(SUFFICIENT) ? index : modules.size();
         return IntStream.range(0, end)
@@ -150,7 +153,10 @@ final class LoginModules {
                 .findFirst();
     }
 
-    /** As Artemis resolves it: the default name of the file is that of the option, and it is below {@code baseDir}. */
+    /**
+     * Resolves a user or role file as Artemis does: relative to {@code baseDir}, with the option's name as the default
+     * file name.
+     */
     private Path file(Declaration module, String option) {
         var options = module.entry().getOptions();
         var base = home.directory().resolve(Objects.toString(options.get("baseDir"), "etc"));

@@ -11,21 +11,22 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * The instances of one cluster that lie on this machine, as {@code create} made them: one, or those below a directory.
+ * The instance directories of one cluster on this machine, as laid out by {@code create}: either a single instance or
+ * the instances below a common directory.
  *
- * @param elsewhere the nodes of the cluster whose instances are not among them
+ * @param elsewhere the nodes of the cluster whose instance directories are not among them
  */
 public record NewCluster(List<Home> homes, List<String> elsewhere) {
-    /** Copies the lists. */
+    /** Makes defensive copies of the lists. */
     public NewCluster {
         homes = List.copyOf(homes);
         elsewhere = List.copyOf(elsewhere);
     }
 
     /**
-     * The instance at this place, else those right below it.
+     * Finds the instance at the given path or, if there is none, the instances in its direct subdirectories.
      *
-     * @throws ConfigurationException if there is none, or instances of several clusters
+     * @throws ConfigurationException if there is no instance, or the instances belong to different clusters
      */
     public static NewCluster at(Home named) throws IOException {
         var homes = Files.exists(named.cluster()) ? List.of(named) : below(named.directory());

@@ -5,14 +5,14 @@ import io.quorummq.core.ConfigurationException;
 import io.quorummq.replication.identity.NodeLabel;
 import io.quorummq.replication.peer.NodeAddress;
 
-/** A node as the command line names it: {@code n1=host} or {@code n1=host:port}. */
+/** A node as specified on the command line: {@code n1=host} or {@code n1=host:port}. */
 public record NodeOption(String label, NodeAddress address) {
     private static final String ALLOWED = "; allowed: ID=HOST or ID=HOST:PORT";
 
     /**
-     * Refuses what is none, naming where it comes from.
+     * Parses a node specification. Error messages name the source of the value.
      *
-     * @param usualPort where none is given
+     * @param usualPort the port to use if none is given
      */
     public static NodeOption of(String source, String text, int usualPort) {
         var equals = text.indexOf('=');
@@ -27,7 +27,7 @@ public record NodeOption(String label, NodeAddress address) {
         return new NodeOption(label, read(source + " " + text, text.substring(equals + 1), usualPort));
     }
 
-    /** {@code host} or {@code host:port}, an IPv6 address in brackets. */
+    /** Parses {@code host} or {@code host:port}. An IPv6 address must be enclosed in brackets. */
     public static NodeAddress address(String source, String text, int usualPort) {
         return read(source + " " + text, text, usualPort);
     }

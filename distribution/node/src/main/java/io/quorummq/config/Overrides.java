@@ -10,12 +10,16 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What the command line and the environment say against the defaults in {@code broker.xml}: later ones win of the port
- * offset, the environment ({@code QUORUMMQ_CMQ_PORT} is {@code quorummq.cmq.port}), the port options, and {@code -D}.
+ * The command-line and environment settings that override the defaults in {@code broker.xml}. In increasing order of
+ * precedence, they are the port offset, environment variables ({@code QUORUMMQ_CMQ_PORT} sets
+ * {@code quorummq.cmq.port}), the port options, and {@code -D}.
  */
 public record Overrides(Ports ports, Map<String, String> environment, Map<String, String> properties) {
     private static final String PREFIX = "QUORUMMQ_";
-    /** Variables that mean something else; secrets must not become system properties. */
+    /**
+     * Environment variables that are not configuration overrides. In particular, secrets must not become system
+     * properties.
+     */
     private static final Set<String> OTHERS = Set.of(
             "QUORUMMQ_SECRET_ID",
             "QUORUMMQ_SECRET_KEY",
@@ -25,16 +29,19 @@ public record Overrides(Ports ports, Map<String, String> environment, Map<String
             "QUORUMMQ_DEBUG");
 
     private static final String ANY_FREE = "0";
-    /** Moves the acceptors of a file of Artemis, which have no placeholders. */
+    /**
+     * The property that shifts the acceptor ports of a configuration migrated from Artemis, which has no port
+     * placeholders.
+     */
     private static final String OFFSET = "quorummq.acceptors.offset";
 
-    /** Copies the maps. */
+    /** Makes defensive copies of the maps. */
     public Overrides {
         environment = Map.copyOf(environment);
         properties = Map.copyOf(properties);
     }
 
-    /** The system properties to set before this home's {@code broker.xml} is read. */
+    /** Returns the system properties to set before the instance's {@code broker.xml} is read. */
     public Map<String, String> systemProperties(Home home) {
         var result = named();
         var placeholders = PortPlaceholders.of(home);
@@ -58,7 +65,7 @@ public record Overrides(Ports ports, Map<String, String> environment, Map<String
         return result;
     }
 
-    /** Where a port of this home is; 0: anywhere, newly chosen at each start. */
+    /** Returns the configured number of a port; 0 means that a free port is chosen at each start. */
     public int port(Home home, Port port) {
         var number = named().getOrDefault(
                         port.property(),
@@ -74,7 +81,7 @@ public record Overrides(Ports ports, Map<String, String> environment, Map<String
         var result = new HashMap<String, String>();
         environment.forEach((name, value) -> {
             if (name.startsWith(PREFIX) && !OTHERS.contains(name)) {
-                // a file of variables from another system leaves its line ends
+                // Strip the line endings that an environment file from another operating system leaves in the value.
                 result.put(name.toLowerCase(Locale.ROOT).replace('_', '.'), value.strip());
             }
         });
@@ -83,7 +90,10 @@ public record Overrides(Ports ports, Map<String, String> environment, Map<String
         return result;
     }
 
-    /** The others look for a node where their files say, so its port between nodes cannot move by itself. */
+    /**
+     * Returns the default ports of the instance. The peer port is omitted in a multi-node cluster: the other nodes
+     * connect to the port in their own configuration, so it cannot change automatically.
+     */
     private static Map<Port, Integer> usual(Home home, PortPlaceholders placeholders) {
         var usual = placeholders.defaults();
         if (!Files.exists(home.cluster())) {

@@ -3,13 +3,16 @@ package io.quorummq.config;
 
 import io.quorummq.replication.peer.NodeAddress;
 
-/** A port that a node listens on, and the names by which it can be moved. */
+/** A port on which a node listens, with the system property and the command-line option that override its number. */
 public enum Port {
     CMQ("CMQ HTTP", "quorummq.cmq.port", "--cmq-port", 8080),
     CORE("core and AMQP", "quorummq.core.port", "--core-port", 61616),
     AMQP("AMQP", "quorummq.amqp.port", "--amqp-port", 5672),
     ADMIN("admin", "quorummq.admin.port", "--admin-port", 9090),
-    /** Its default is in the home's {@code cluster.properties}, where the other nodes find it too. */
+    /**
+     * The peer port. Its default comes from the instance's {@code cluster.properties}, which is also where the other
+     * nodes look it up.
+     */
     RAFT("Raft", "quorummq.raft.port", "--raft-port", NodeAddress.USUAL_PORT);
 
     private final String title;
@@ -24,22 +27,22 @@ public enum Port {
         this.usual = usual;
     }
 
-    /** What speaks there. */
+    /** Returns the display name of the protocols served on this port. */
     public String title() {
         return title;
     }
 
-    /** The system property whose value {@code broker.xml} takes. */
+    /** Returns the system property from which {@code broker.xml} takes the port number. */
     public String property() {
         return property;
     }
 
-    /** The command-line option that moves it. */
+    /** Returns the command-line option that sets the port number. */
     public String option() {
         return option;
     }
 
-    /** Where it is when nobody says anything. */
+    /** Returns the default port number. */
     public int usual() {
         return usual;
     }

@@ -12,7 +12,10 @@ import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
-/** The places of a {@code broker.xml} that take a port from a system property, as {@code ${quorummq.cmq.port:8080}}. */
+/**
+ * The placeholders in a {@code broker.xml} that take a port number from a system property, such as
+ * {@code ${quorummq.cmq.port:8080}}.
+ */
 final class PortPlaceholders {
     private static final Set<Port> ACCEPTORS = EnumSet.of(Port.CORE, Port.AMQP);
 
@@ -26,7 +29,7 @@ final class PortPlaceholders {
         return new PortPlaceholders(text);
     }
 
-    /** Those of a home's file. */
+    /** Reads the placeholders from an instance's configuration file. */
     static PortPlaceholders of(Home home) {
         try {
             return of(XmlFile.read(home.brokerXml()));
@@ -35,7 +38,7 @@ final class PortPlaceholders {
         }
     }
 
-    /** The ports that hold when no property is set; not those of acceptors that name theirs themselves. */
+    /** Returns the ports that apply when no property is set. Acceptors with hard-coded ports are omitted. */
     Map<Port, Integer> defaults() {
         var defaults = new EnumMap<Port, Integer>(Port.class);
         for (var port : Port.values()) {
@@ -49,13 +52,13 @@ final class PortPlaceholders {
         return defaults;
     }
 
-    /** Whether an offset cannot be told to the acceptors by their placeholders. */
+    /** Returns whether the acceptors have no placeholders through which a port offset could be applied. */
     boolean hasPlainAcceptors() {
         return ACCEPTORS.stream()
                 .noneMatch(port -> placeholder(port).matcher(text).find());
     }
 
-    /** The text with these ports as its defaults. */
+    /** Returns the configuration text with the given ports as the placeholder defaults. */
     String with(Ports ports) {
         var moved = text;
         for (var port : Port.values()) {

@@ -6,36 +6,39 @@ import java.util.EnumMap;
 import java.util.Map;
 
 /**
- * The ports of a node as the command line gives them.
+ * The port options of a node, as given on the command line.
  *
- * @param offset added to every usual port that is not named
- * @param named taken as they are; 0 is any free one
+ * @param offset added to the default of every port that is not set explicitly
+ * @param named the explicitly set ports, which are used as given; 0 means any free port
  */
 public record Ports(int offset, Map<Port, Integer> named) {
-    /** Those of a command line that says nothing of ports. */
+    /** The default ports, used when the command line has no port options. */
     public static final Ports USUAL = movedBy(0);
 
     private static final int PORT_MAX = 65535;
 
-    /** Copies the map; refuses what is no port. */
+    /** Copies the map and rejects invalid port numbers. */
     public Ports {
         named = Map.copyOf(named);
         named.forEach((port, number) -> checked(port, number, port.option()));
     }
 
-    /** All usual ones, this much higher. */
+    /** Returns the default ports shifted by the given offset. */
     public static Ports movedBy(int offset) {
         return new Ports(offset, Map.of());
     }
 
-    /** Those of a further node on the same machine: each this much higher. */
+    /** Returns the ports of an additional node on the same machine, each increased by the node's index. */
     Ports onNode(int index) {
         var higher = new EnumMap<Port, Integer>(Port.class);
         named.forEach((port, number) -> higher.put(port, number == 0 ? 0 : number + index));
         return new Ports(offset + index, higher);
     }
 
-    /** What to add to the command line of a home whose files cannot say where its ports are; they do say it of the one between nodes. */
+    /**
+     * Returns the command-line options needed for an instance whose configuration has no port placeholders. The peer
+     * port is omitted, because the configuration files always contain it.
+     */
     public String optionsFor(Home home) {
         if (!PortPlaceholders.of(home).hasPlainAcceptors()) {
             return "";
@@ -49,7 +52,7 @@ public record Ports(int offset, Map<Port, Integer> named) {
         return words.toString();
     }
 
-    /** Where a port is that would be at the usual number; refuses an offset that leads nowhere. */
+    /** Returns the effective number of a port with the given default. Fails if the offset moves it out of range. */
     int number(Port port, int usual) {
         var number = named.get(port);
         if (number != null || usual == 0) {
@@ -63,7 +66,7 @@ public record Ports(int offset, Map<Port, Integer> named) {
         return (int) moved;
     }
 
-    /** Refuses what is no port. */
+    /** Validates and returns a port number. */
     static int checked(Port port, long number, String source) {
         if (number < 0 || number > PORT_MAX) {
             throw new ConfigurationException(source + " sets the " + port.title() + " port to " + number

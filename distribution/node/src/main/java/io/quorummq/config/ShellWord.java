@@ -4,7 +4,7 @@ package io.quorummq.config;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
 
-/** Writes a path so that a shell takes it for one word when it is pasted. */
+/** Quotes a path so that it can be pasted into a shell as a single argument. */
 public final class ShellWord {
     private static final Pattern PLAIN = Pattern.compile("[\\p{L}\\p{N}/._@%+=:,-]+");
 

@@ -46,12 +46,15 @@ public final class UnusedFiles {
 
     private UnusedFiles() {}
 
-    /** One finding for each file, and a mistake for each place that points Artemis to a configuration that is not migrated. */
+    /**
+     * Returns one finding for each unused file, and an error for each setting that points Artemis to a configuration
+     * that is not migrated.
+     */
     public static List<Finding> in(Home instance) {
         var used = new HashSet<>(ArtemisInstance.referencedFiles(instance));
         Stream.of("broker.xml", BrokerProperties.FILE, BootstrapXml.FILE, LoginConfig.FILE)
                 .forEach(name -> used.add(instance.etc().resolve(name)));
-        // has a finding of its own if it is dormant
+        // This file is reported separately if it is inactive.
         used.add(UserFiles.usualIn(instance).users());
         var findings = new ArrayList<Finding>();
         try (var files = Files.walk(instance.etc(), FileVisitOption.FOLLOW_LINKS)) {

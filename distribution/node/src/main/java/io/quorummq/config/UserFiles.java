@@ -25,15 +25,15 @@ record UserFiles(Path users, Path roles) {
     private static final String USUAL_USERS = "artemis-users.properties";
     private static final String USUAL_ROLES = "artemis-roles.properties";
 
-    /** The passwords that every protocol and the signature of a CMQ request can carry. */
+    /** Matches the passwords that can be used with every protocol and to sign CMQ requests. */
     private static final Pattern CLEAR = Pattern.compile("[\\x21-\\x7e]{1,256}");
 
-    /** The files that {@code artemis create} writes. */
+    /** Returns the default files, which {@code artemis create} writes. */
     static UserFiles usualIn(Home home) {
         return new UserFiles(home.etc().resolve(USUAL_USERS), home.etc().resolve(USUAL_ROLES));
     }
 
-    /** The users that a line of the role file lists. */
+    /** Returns the users listed in a line of the role file. */
     static List<String> members(Entry role) {
         return Arrays.stream(role.value().split(",", -1))
                 .map(String::strip)
@@ -41,11 +41,11 @@ record UserFiles(Path users, Path roles) {
                 .toList();
     }
 
-    /** The lines of the role file that count: of several lines for one role, the last. */
+    /** Returns the effective lines of the role file. If a role is defined more than once, the last definition wins. */
     List<Entry> roleLines(Consumer<Finding> findings) {
         var lines = new LinkedHashMap<String, Entry>();
         forEachLine(roles, findings, line -> {
-            // rejects a name that no role may have
+            // This throws if the role name is invalid.
             var unused = new Credential("any", "key").withRoles(List.of(line.name()));
             var earlier = lines.put(line.name(), line);
             if (earlier != null) {
@@ -57,9 +57,9 @@ record UserFiles(Path users, Path roles) {
     }
 
     /**
-     * The users by name, with the roles that these lines give them.
+     * Returns the users by name, with the roles that the given lines assign to them.
      *
-     * @param random salts passwords that can only be stored as a hash
+     * @param random generates salts for passwords that can be stored only as a hash
      */
     Map<String, Credential> credentials(List<Entry> roleLines, SecureRandom random, Consumer<Finding> findings) {
         var rolesOfUser = new HashMap<String, Set<String>>();
@@ -71,7 +71,7 @@ record UserFiles(Path users, Path roles) {
         }
         var credentials = new LinkedHashMap<String, Credential>();
         forEachLine(users, findings, line -> {
-            // an earlier password must not stay valid if this line is skipped
+            // An earlier password must not stay valid if this line is skipped.
             credentials.remove(line.name());
             credentials.put(
                     line.name(),
@@ -110,7 +110,10 @@ record UserFiles(Path users, Path roles) {
         }
     }
 
-    /** A fault in a file of the usual name stops the start. In another file it must not: earlier versions start without reading it. */
+    /**
+     * Reports an error in a file. An error in a file with a default name prevents startup. An error in any other file
+     * must not, because earlier versions start without reading that file.
+     */
     private static void reject(Path file, ConfigurationException fault, Consumer<Finding> findings) {
         if (file.endsWith(USUAL_USERS) || file.endsWith(USUAL_ROLES)) {
             throw fault;

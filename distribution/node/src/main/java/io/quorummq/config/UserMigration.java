@@ -23,7 +23,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Reads the users that Artemis accepted from the files in {@code etc/}, and reports where the logins here differ from that. */
+/**
+ * Reads the users that Artemis accepted from the files in {@code etc/}, and reports any differences between the logins
+ * that QuorumMQ and Artemis accept.
+ */
 public final class UserMigration {
     private static final int NAMES_MAX = 20;
 
@@ -34,11 +37,11 @@ public final class UserMigration {
     private final Set<Finding> ofFiles = new LinkedHashSet<>();
 
     /**
-     * Reads the files as they are now; without them there are no users.
+     * Reads the current user files. If there are none, there are no users.
      *
-     * @param random salts passwords that can only be stored as a hash
-     * @throws ConfigurationException if a line of an active {@code artemis-users.properties} or {@code artemis-roles.properties}
-     *     cannot be used
+     * @param random generates salts for passwords that can be stored only as a hash
+     * @throws ConfigurationException if an active {@code artemis-users.properties} or
+     *     {@code artemis-roles.properties} has an invalid line
      */
     public UserMigration(Home home, SecureRandom random) {
         this.home = home;
@@ -60,7 +63,7 @@ public final class UserMigration {
     }
 
     /**
-     * The differences between the logins here and those that Artemis accepted.
+     * Returns the differences between the logins that QuorumMQ accepts and those that Artemis accepted.
      *
      * @param hasPermissions whether the broker configuration has security settings
      */
@@ -108,7 +111,10 @@ public final class UserMigration {
         return findings;
     }
 
-    /** Earlier versions imported the usual files whether they were active or not. */
+    /**
+     * Finds users and roles that were imported by mistake. Earlier versions imported the default files even if they
+     * were inactive.
+     */
     private List<Finding> importedWrongly(UserFiles usual) {
         var findings = new ArrayList<Finding>();
         try {

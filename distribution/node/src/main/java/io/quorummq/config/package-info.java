@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** A node's home on the disk, its ports, and how both are first made. */
+/** The layout, port configuration and creation of a node's instance directory. */
 @NullMarked
 package io.quorummq.config;
 

@@ -9,7 +9,10 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tells once when another node stops answering this leader, and once when it is there again: Ratis would tell it all the time. */
+/**
+ * Logs once when a peer stops responding to this leader and once when it responds again. Ratis would log the outage
+ * continuously.
+ */
 final class Absences {
     private static final Logger LOG = LoggerFactory.getLogger(Absences.class);
     private static final long SILENCE_MILLIS_MAX = 5_000;
@@ -21,12 +24,12 @@ final class Absences {
         this.lags = lags;
     }
 
-    /** The nodes that this leader misses, as of the last look. */
+    /** Returns the nodes that were unresponsive at the last check. */
     synchronized Set<String> absent() {
         return Set.copyOf(absent);
     }
 
-    /** To be called now and then; on a follower there is nothing to see. */
+    /** Checks for unresponsive peers. Must be called periodically; it has no effect on a follower. */
     synchronized void look() {
         var now = lags.get();
         absent.removeIf(label -> now.stream().noneMatch(lag -> lag.label().equals(label)));

@@ -27,8 +27,10 @@ final class AcceptorWatch {
     private volatile List<String> blocked = List.of();
 
     /**
-     * @param holdsPorts whether the ports are this node's own now
-     * @param isServing whether its acceptors are open now
+     * Creates the monitor.
+     *
+     * @param holdsPorts whether this node itself currently holds the ports
+     * @param isServing whether this node's acceptors are currently open
      */
     AcceptorWatch(
             List<Acceptor> acceptors,
@@ -47,7 +49,7 @@ final class AcceptorWatch {
                 .register(registry);
     }
 
-    /** To be called now and then. */
+    /** Checks the acceptors and logs any change. Must be called periodically. */
     void look() {
         var now = Stream.concat(probes.stream().flatMap(probe -> probe.failure().stream()), takenPorts().stream())
                 .toList();
@@ -69,16 +71,16 @@ final class AcceptorWatch {
         var taken = acceptors.stream()
                 .flatMap(acceptor -> Acceptors.obstacle(acceptor).stream())
                 .toList();
-        // it may have begun to lead while we looked
+        // This node may have become the leader and bound the ports during the check.
         return holdsPorts.getAsBoolean() ? List.of() : taken;
     }
 
-    /** Why this node could not serve if it became the leader. */
+    /** Returns the reason why this node could not serve clients if it became the leader. */
     Optional<String> trouble() {
         return isServing.getAsBoolean() ? Optional.empty() : causes(ReplicaStatus.CANNOT_SERVE);
     }
 
-    /** Why this node, which is serving now, could not do so after another election. */
+    /** Returns the reason why this node, which is currently serving clients, could not do so after another election. */
     Optional<String> warning() {
         return isServing.getAsBoolean()
                 ? causes("will fail to open its acceptors after the next election")

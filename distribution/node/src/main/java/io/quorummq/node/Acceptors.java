@@ -15,7 +15,10 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Looks at the engine's ports: before it opens them, because we can say more about one that is taken; and after. */
+/**
+ * Checks the ports of the engine's acceptors. Availability is checked before the engine opens them, which allows a more
+ * helpful error message if a port is in use.
+ */
 final class Acceptors {
     private static final Logger LOG = LoggerFactory.getLogger(Acceptors.class);
 
@@ -31,8 +34,9 @@ final class Acceptors {
     }
 
     /**
-     * Why this port could not be opened now, in words. Binds it without listening there: a client that is looking for the node would
-     * be let in by a probe that listens, be cut off, and then wait for its call to time out.
+     * Returns the reason why the acceptor's port cannot be opened now, if any. The probe binds the port without
+     * listening on it. Otherwise a client looking for the leader could connect to the probe, be disconnected, and then
+     * wait for its call to time out.
      */
     static Optional<String> obstacle(Acceptor acceptor) {
         try (var probe = new Socket()) {
@@ -45,7 +49,10 @@ final class Acceptors {
         }
     }
 
-    /** The secret that signs CMQ requests is a password here, and core and PLAIN clients send it as it is. */
+    /**
+     * Logs a warning for non-loopback acceptors without TLS. The secret that signs CMQ requests is also the password on
+     * these acceptors, and Core and SASL PLAIN clients send it in plaintext.
+     */
     static void warnOfOpenPlainPorts(List<Acceptor> acceptors) {
         var open = acceptors.stream()
                 .filter(acceptor -> !acceptor.isTls() && !isLoopback(acceptor.host()))

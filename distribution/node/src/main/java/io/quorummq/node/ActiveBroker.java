@@ -18,8 +18,8 @@ import java.time.InstantSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that lives for one leadership: the engine on the stored files, its queues, leases, timers and acceptors. Whoever
- * needs it holds an {@code Optional} of it and asks again each time.
+ * The broker of one leadership term: the engine running on the stored files, with its queues, leases, timers and
+ * acceptors. Callers must not cache it; they obtain an {@code Optional} of it for each use.
  */
 final class ActiveBroker implements AutoCloseable {
     private static final Duration ABANDON_MAX = Duration.ofSeconds(10);
@@ -27,7 +27,7 @@ final class ActiveBroker implements AutoCloseable {
     private final EmbeddedArtemis engine;
     private @Nullable PushListener pusher;
 
-    /** Not yet started. */
+    /** Creates the broker without starting it. */
     ActiveBroker(
             BrokerConfiguration configuration,
             MemoryBudget budget,
@@ -48,12 +48,14 @@ final class ActiveBroker implements AutoCloseable {
                 level);
     }
 
-    /** Has this post what waits for HTTP endpoints; to be set before the start. */
+    /**
+     * Sets the listener that delivers pending messages to HTTP endpoints. Must be called before the broker is started.
+     */
     void pushTo(PushListener listener) {
         pusher = listener;
     }
 
-    /** Returns when JMS and AMQP clients can connect. */
+    /** Starts the broker and returns once JMS and AMQP clients can connect. */
     void start() {
         engine.start();
         if (pusher != null) {
@@ -73,7 +75,7 @@ final class ActiveBroker implements AutoCloseable {
         return engine.isActive();
     }
 
-    /** Where an acceptor listens. */
+    /** Returns the port on which an acceptor listens. */
     int port(String acceptor) {
         return engine.port(acceptor);
     }
@@ -82,13 +84,15 @@ final class ActiveBroker implements AutoCloseable {
         engine.closeConnectionsOf(secretId);
     }
 
-    /** Finishes what is under way and writes it, then stops. */
+    /** Stops the broker gracefully, after completing and persisting the operations in progress. */
     @Override
     public void close() {
         engine.close();
     }
 
-    /** Ends all connections at once and stops without writing: this node leads no more. */
+    /**
+     * Closes all connections immediately and stops without writing anything. Called when this node has lost leadership.
+     */
     void abandon() {
         engine.abandon(ABANDON_MAX);
     }

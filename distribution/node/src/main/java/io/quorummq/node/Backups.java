@@ -15,7 +15,10 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Puts this replica's files aside while it goes on, as they are behind all that was acknowledged before. */
+/**
+ * Writes online backups of this replica's files. A backup includes all writes that were acknowledged before it was
+ * requested.
+ */
 final class Backups {
     private static final Duration APPLIED_MAX = Duration.ofMinutes(1);
 
@@ -32,7 +35,7 @@ final class Backups {
         this.threads = threads;
     }
 
-    /** On the leader: an entry behind all that was acknowledged. */
+    /** Returns the position of a log entry that follows all acknowledged writes. Must be called on the leader. */
     CompletableFuture<byte[]> barrier() {
         return shard.raft()
                 .verify()

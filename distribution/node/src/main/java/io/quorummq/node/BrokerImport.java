@@ -20,9 +20,12 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 
-/** Has nodes that were never started begin with the messages of a stopped Artemis broker, whose files it only reads. */
+/**
+ * Imports the messages of a stopped Artemis broker into nodes that have never been started. The broker's files are only
+ * read.
+ */
 public final class BrokerImport implements AutoCloseable {
-    /** What a node needs beside its messages to get anywhere. */
+    /** The free disk space that a node needs to operate, in addition to the imported messages. */
     private static final long SPARE_BYTES = 256L << 20;
 
     private final OldBroker broker;
@@ -42,10 +45,10 @@ public final class BrokerImport implements AutoCloseable {
     }
 
     /**
-     * Keeps the broker from starting until this is closed.
+     * Opens an Artemis broker for import and prevents it from starting until this object is closed.
      *
-     * @param directory its instance, or its data directory
-     * @throws ConfigurationException if it runs, or is none that can be taken over
+     * @param directory the broker's instance directory or data directory
+     * @throws ConfigurationException if the broker is running or cannot be imported
      */
     public static BrokerImport of(Path directory) throws IOException {
         var broker = new OldInstance(directory).broker();
@@ -58,12 +61,12 @@ public final class BrokerImport implements AutoCloseable {
         }
     }
 
-    /** What it stored that is of no use without it. */
+    /** Returns the stored data that is not imported because it is useful only to the original broker. */
     public List<String> notTaken() {
         return broker.notTaken();
     }
 
-    /** How much is to be copied for each node. */
+    /** Returns the number of bytes to copy for each node. */
     public long bytes() {
         return bytes;
     }
@@ -71,24 +74,24 @@ public final class BrokerImport implements AutoCloseable {
     /**
      * Reads and counts all messages.
      *
-     * @param clock tells which are due later
-     * @throws ConfigurationException if something is damaged or missing
+     * @param clock determines which messages are still delayed
+     * @throws ConfigurationException if data is corrupt or missing
      */
     public Survey survey(InstantSource clock) throws IOException {
         return new Surveyor(broker, clock).survey();
     }
 
     /**
-     * Finds what would keep {@link #into} from coming to its end.
+     * Checks the preconditions of {@link #into}.
      *
-     * @throws ConfigurationException if a node was started before, or there is too little room
+     * @throws ConfigurationException if a node has been started before, or there is not enough disk space
      */
     public void requirePossible(List<Home> homes) throws IOException {
         var fileBytes = broker.journalFileBytes();
         var needed = new HashMap<FileStore, Long>();
         for (var home : homes) {
             Restoration.of(home).requireNew();
-            new JournalFileSize(home, fileBytes).isSettled(); // finds a configuration that cannot be used
+            new JournalFileSize(home, fileBytes).isSettled(); // This throws if the configuration is invalid.
             needed.merge(Files.getFileStore(home.data()), bytes + SPARE_BYTES, Long::sum);
         }
         for (var disk : needed.entrySet()) {
@@ -102,9 +105,9 @@ public final class BrokerImport implements AutoCloseable {
     }
 
     /**
-     * Copies all of it into each. After a failure the same can be done again.
+     * Copies all data into each instance directory. The import can be retried after a failure.
      *
-     * @param begun gets each home before its turn comes
+     * @param begun called with each instance directory before copying to it starts
      */
     public void into(List<Home> homes, Consumer<Home> begun) throws IOException {
         try (var adoption = new Adoption(files)) {

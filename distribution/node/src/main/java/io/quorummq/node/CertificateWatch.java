@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Warns in time, and then every day, that the certificate by which the other nodes know this one ends. */
+/** Monitors the expiration of this node's peer certificate. It logs a warning well in advance and repeats it daily. */
 final class CertificateWatch {
     private static final Logger LOG = LoggerFactory.getLogger(CertificateWatch.class);
     private static final Duration WARNED_BEFORE = Duration.ofDays(60);
@@ -29,7 +29,11 @@ final class CertificateWatch {
     private Instant nextLook = Instant.MIN;
     private Instant nextTold = Instant.MIN;
 
-    /** @param tls null: the nodes talk in the clear */
+    /**
+     * Creates the monitor.
+     *
+     * @param tls the node's TLS files; null if the nodes communicate in plaintext
+     */
     CertificateWatch(String label, @Nullable TlsFiles tls, InstantSource clock) {
         this.label = label;
         this.tls = tls;
@@ -49,7 +53,7 @@ final class CertificateWatch {
         return end == null ? Double.NaN : Duration.between(clock.instant(), end).toSeconds() / SECONDS_OF_DAY;
     }
 
-    /** To be called now and then. */
+    /** Checks the certificate's expiration time. Must be called periodically. */
     synchronized void look() {
         var now = clock.instant();
         if (tls == null || now.isBefore(nextLook)) {
@@ -68,7 +72,7 @@ final class CertificateWatch {
         }
     }
 
-    /** In words, that it ends soon or has ended, as of the last look. */
+    /** Returns a warning if, as of the last check, the certificate is about to expire or has expired. */
     Optional<String> trouble() {
         var end = until;
         if (end == null || clock.instant().isBefore(end.minus(WARNED_BEFORE))) {

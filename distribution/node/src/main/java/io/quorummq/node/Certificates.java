@@ -29,12 +29,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Renews the certificate of the node that a request names, where that node is: it draws a key, which never leaves it, and is given the
- * certificate that the authority made for it. The next connection is made with that.
+ * Handles certificate renewal requests, forwarding them to the named node if necessary. That node generates a key pair,
+ * whose private key never leaves it, and then receives the certificate that the CA issued for it. New connections use
+ * the new certificate.
  */
 final class Certificates {
     private static final Duration ANSWER_MAX = Duration.ofSeconds(10);
-    /** Where new files lie until they were found to work. */
+    /** The staging directory that holds the new files until they have been validated. */
     private static final String RENEWED = "renewed";
 
     private final String self;
@@ -45,8 +46,10 @@ final class Certificates {
     private @Nullable KeyPair next;
 
     /**
-     * @param others where the other nodes are now
-     * @param directory the node's TLS files
+     * Creates the handler.
+     *
+     * @param others supplies the current endpoints of the other nodes
+     * @param directory the directory with the node's TLS files
      */
     Certificates(
             String self, Supplier<Map<String, NodeAddress>> others, Path directory, Peers peers, SecureRandom random) {
@@ -57,7 +60,7 @@ final class Certificates {
         this.random = random;
     }
 
-    /** Answers by a {@link CertificateAnswer}. */
+    /** Executes one step of a renewal. The response is a {@link CertificateAnswer}. */
     CompletableFuture<byte[]> renew(ClusterRequest request) throws PeerRefusal, IOException {
         var label = request.argument(ClusterRequest.NODE);
         if (!label.equals(self)) {
@@ -89,7 +92,7 @@ final class Certificates {
         }
     }
 
-    /** Nothing is replaced before all of it was found to work together. */
+    /** Installs the new key and certificates. No file is replaced until all of them have been validated together. */
     private synchronized Instant install(String certificate, String authority) throws PeerRefusal, IOException {
         var pair = next;
         if (pair == null) {
@@ -108,7 +111,10 @@ final class Certificates {
         return until;
     }
 
-    /** Ends a renewal that this node died in: the new key does not go with the old certificate. To be called before the files are read. */
+    /**
+     * Completes a renewal that was interrupted by a crash, which can leave the new key next to the old certificate.
+     * Must be called before the TLS files are read.
+     */
     static void finish(Path directory) throws IOException {
         var renewed = directory.resolve(RENEWED);
         if (Files.exists(renewed.resolve(TlsFiles.CERTIFICATE)) && !Files.exists(renewed.resolve(TlsFiles.KEY))) {

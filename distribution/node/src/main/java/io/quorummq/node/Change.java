@@ -4,7 +4,7 @@ package io.quorummq.node;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
-/** Something that changes now and then: whoever waits is woken on another thread, and asks again. */
+/** Signals that some state has changed. Waiters are notified on another thread and must then read the state again. */
 final class Change {
     private final Executor threads;
     private CompletableFuture<Void> next = new CompletableFuture<>();
@@ -13,12 +13,15 @@ final class Change {
         this.threads = threads;
     }
 
-    /** Completes at the next change after this call. */
+    /** Returns a future that completes at the next change after this call. */
     synchronized CompletableFuture<Void> next() {
         return next;
     }
 
-    /** Never blocks and runs nothing of those who wait: Raft's own threads call it. */
+    /**
+     * Signals a change. This never blocks or runs the waiters' callbacks directly, because it is called on Raft
+     * threads.
+     */
     void happened() {
         CompletableFuture<Void> waited;
         synchronized (this) {

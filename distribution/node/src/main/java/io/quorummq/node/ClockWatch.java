@@ -9,37 +9,48 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tells once when this machine's clock has departed from the cluster's time, and once when it is back. */
+/**
+ * Monitors the skew between this machine's clock and the cluster time. It logs once when the skew becomes too large and
+ * once when it is back to normal.
+ */
 final class ClockWatch {
     private static final Logger LOG = LoggerFactory.getLogger(ClockWatch.class);
     private static final long DEPARTURE_MILLIS_MAX = 2_000;
-    /** So that a clock on the border is not told of at each look. */
+    /**
+     * The recovery threshold. It is lower than the warning threshold so that a borderline clock is not reported at
+     * every check.
+     */
     private static final long BACK_MILLIS_MAX = DEPARTURE_MILLIS_MAX / 2;
 
     private final String label;
     private final Supplier<OptionalLong> aheadMillis;
     private boolean departed;
 
-    /** @param aheadMillis how far this machine's clock is ahead of the cluster's time; empty while that is not known */
+    /**
+     * Creates the monitor.
+     *
+     * @param aheadMillis supplies how far this machine's clock is ahead of the cluster time; empty while that is
+     *     unknown
+     */
     ClockWatch(String label, Supplier<OptionalLong> aheadMillis) {
         this.label = label;
         this.aheadMillis = aheadMillis;
     }
 
-    /** How far it is ahead; null while the cluster's time is not known here. */
+    /** Returns how far the local clock is ahead, or null while this node does not know the cluster time. */
     @Nullable
     Double aheadSeconds() {
         var ahead = aheadMillis.get();
         return ahead.isPresent() ? ahead.getAsLong() / 1000.0 : null;
     }
 
-    /** In words, that it has departed, as of the last look. */
+    /** Returns a warning if the skew was too large at the last check. */
     synchronized Optional<String> trouble() {
         var ahead = aheadMillis.get();
         return departed && ahead.isPresent() ? Optional.of(words(ahead.getAsLong())) : Optional.empty();
     }
 
-    /** To be called now and then. */
+    /** Checks the clock skew. Must be called periodically. */
     synchronized void look() {
         var known = aheadMillis.get();
         if (known.isEmpty()) {

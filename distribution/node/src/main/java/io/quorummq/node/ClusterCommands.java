@@ -21,7 +21,10 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
-/** What only the leader can do for its cluster. Refuses with {@link PeerRefusal}, and then nothing was done. */
+/**
+ * Executes the administrative commands that only the leader can perform. A {@link PeerRefusal} means that the command
+ * was rejected and had no effect.
+ */
 final class ClusterCommands {
     private static final byte[] DONE = "{}".getBytes(UTF_8);
     private static final Duration TRANSFER_MAX = Duration.ofSeconds(10);

@@ -20,14 +20,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The cluster's credentials as replicated; before the first leader has written them, those the home was made with. The home's file
- * follows, for the commands that log in by it.
+ * The cluster's replicated credentials. Until the first leader has written them, the instance's initial credentials
+ * apply. The instance's credential file is kept up to date, because CLI commands use it to log in.
  */
 final class ClusterCredentials implements Credentials {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterCredentials.class);
 
     private static final int NAMED_MAX = 20;
-    /** A comment in the cluster's text. */
+    /** The comment in the replicated credential file that records that the Artemis users have been imported. */
     private static final String TAKEN_OVER = "taken over from artemis-users.properties";
 
     private final ClusterFiles files;
@@ -36,7 +36,11 @@ final class ClusterCredentials implements Credentials {
     private volatile @Nullable FileId read;
     private boolean isToldWhoNeedsNoRole;
 
-    /** @param copy the home's file, {@code etc/credential} */
+    /**
+     * Loads the initial credentials.
+     *
+     * @param copy the instance's credential file, {@code etc/credential}
+     */
     ClusterCredentials(ClusterFiles files, DurableFile copy) {
         this.files = files;
         this.copy = copy;
@@ -65,9 +69,10 @@ final class ClusterCredentials implements Credentials {
     }
 
     /**
-     * Takes over the users of an Artemis instance, once for the cluster: from then on they are credentials like others.
+     * Imports the users of an Artemis instance. This happens only once per cluster; afterwards they are ordinary
+     * credentials.
      *
-     * @return whether there were any to take over
+     * @return whether any users were imported
      */
     synchronized boolean takeOver(List<Credential> users) {
         refresh();
@@ -86,19 +91,22 @@ final class ClusterCredentials implements Credentials {
                     ids);
             return false;
         }
-        // at once, for those who connect before it is replicated
+        // Apply the change locally right away, for clients that connect before it is replicated.
         book.replaceBy(book.withAll(TAKEN_OVER, added));
         LOG.info("Imported users from the Artemis user files: {}", ids);
         return true;
     }
 
-    /** All of them, as of now. */
+    /** Returns all current credentials. */
     List<Credential> list() {
         refresh();
         return book.list();
     }
 
-    /** Once: credentials from before there were permissions bind nobody, and nothing else would say so. */
+    /**
+     * Logs a one-time warning about credentials without roles. They were created before permissions were configured and
+     * are unrestricted, which would otherwise go unnoticed.
+     */
     synchronized void tellWhoNeedsNoRole() {
         var unlimited = list().stream()
                 .filter(credential -> credential.roles() == null)
@@ -114,42 +122,45 @@ final class ClusterCredentials implements Credentials {
         }
     }
 
-    /** What the first leader writes into the cluster's file. */
+    /** Returns the serialized credentials, which the first leader writes to the replicated file. */
     String text() {
         refresh();
         return book.text();
     }
 
-    /** What the text would be with one more; refuses an id that exists. */
+    /** Returns the serialized credentials with one added. Fails if the ID already exists. */
     String with(Credential added) {
         refresh();
         return book.with(added);
     }
 
-    /** What the text would be with one changed; refuses an id that does not exist. */
+    /** Returns the serialized credentials with one changed. Fails if the ID does not exist. */
     String changed(String secretId, UnaryOperator<Credential> change) {
         refresh();
         return book.changed(secretId, change);
     }
 
-    /** What the text would be without one; refuses an id that does not exist. */
+    /** Returns the serialized credentials with one removed. Fails if the ID does not exist. */
     String without(String secretId) {
         refresh();
         return book.without(secretId);
     }
 
-    /** The listener gets each id that is gone, or has lost a key or a role, from {@link #poll}. */
+    /**
+     * Registers a listener that {@link #poll} calls with the ID of each credential that was removed or has lost a key
+     * or a role.
+     */
     void onRemoved(Consumer<String> listener) {
         book.onRemoved(listener);
     }
 
-    /** Looks for changes and tells what is gone. */
+    /** Checks for changes and notifies the listeners of removals. */
     void poll() {
         refresh();
         book.tellRemoved();
     }
 
-    /** A look into a table in memory, unless the file is another one than at the last look. */
+    /** Reloads the credentials if the replicated file has changed. Otherwise this costs only an in-memory lookup. */
     private void refresh() {
         var now = files.version(ClusterFiles.CREDENTIALS);
         if (now.isPresent() && !now.get().equals(read)) {

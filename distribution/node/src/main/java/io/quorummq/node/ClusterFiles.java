@@ -12,28 +12,38 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The small replicated files that belong to the cluster and not to the engine, as this replica has them. */
+/**
+ * Provides read access to this replica's copy of the small replicated files that hold cluster metadata rather than
+ * engine data.
+ */
 final class ClusterFiles {
-    /** Who may use the cluster. */
+    /** The credentials of the cluster. */
     static final FileName CREDENTIALS = new FileName("cluster/credential");
-    /** Nodes that may join. */
+    /** The nodes that have been admitted to join. */
     static final FileName ADMISSIONS = new FileName("cluster/admissions");
-    /** What the last leader's configuration was like. */
+    /** The configuration record of the most recent leader. */
     static final FileName CONFIGURATION = new FileName("cluster/configuration");
 
-    /** Who is logged in to the console. Earlier versions replicate it and never read it. */
+    /** The console sessions. Earlier versions replicate this file but never read it. */
     static final FileName SESSIONS = new FileName("cluster/sessions");
 
     private static final Logger LOG = LoggerFactory.getLogger(ClusterFiles.class);
 
     private final Supplier<Store> store;
 
-    /** @param store fails with {@link IllegalStateException} while it is not open */
+    /**
+     * Creates the accessor.
+     *
+     * @param store supplies the store; throws {@link IllegalStateException} while the store is not open
+     */
     ClusterFiles(Supplier<Store> store) {
         this.store = store;
     }
 
-    /** The identity of the bytes that a name stands for: another one after every change. Empty while the files are not open. */
+    /**
+     * Returns the ID of a file's current contents, which changes with every update. Returns empty while the store is
+     * not open.
+     */
     Optional<FileId> version(FileName name) {
         try {
             var now = store.get();
@@ -44,7 +54,7 @@ final class ClusterFiles {
         }
     }
 
-    /** The whole text of a version; empty when it is gone. */
+    /** Returns the full text of a file version, or empty if that version no longer exists. */
     Optional<String> text(FileId version) {
         try {
             var now = store.get();
@@ -57,7 +67,7 @@ final class ClusterFiles {
         }
     }
 
-    /** The newest text of a name; empty when there is none. */
+    /** Returns the latest text of a file, or empty if the file does not exist. */
     Optional<String> text(FileName name) {
         return version(name).flatMap(this::text);
     }

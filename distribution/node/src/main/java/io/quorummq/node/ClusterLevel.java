@@ -7,13 +7,14 @@ import io.quorummq.replication.store.FileId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the nodes of the cluster understand, whichever of them leads next. Whoever is about to store, or to send to other nodes, what
- * earlier versions cannot read asks {@link #allows} first. The level is raised when every node can do more, and never lowered.
+ * The cluster's feature level, which defines what every potential leader can read. Code must check {@link #allows}
+ * before it stores, or sends to other nodes, data that earlier versions cannot read. The level is raised once every
+ * node supports a higher one, and it is never lowered.
  */
 final class ClusterLevel implements FeatureLevel {
     /**
-     * What this version can do: one more whenever something is written that the version before cannot read. While nothing is, going
-     * back to the version before stays possible.
+     * The highest level that this version supports. Increment it whenever a version writes data that the previous
+     * version cannot read. A downgrade remains possible as long as no such data is written.
      */
     static final int OWN = OWNERSHIP;
 
@@ -22,7 +23,11 @@ final class ClusterLevel implements FeatureLevel {
     private volatile @Nullable FileId read;
     private volatile int inForce = LastLeader.FIRST_LEVEL;
 
-    /** @param able the highest level that this node can do */
+    /**
+     * Creates the tracker.
+     *
+     * @param able the highest level that this node supports
+     */
     ClusterLevel(ClusterFiles files, int able) {
         this.files = files;
         this.able = able;
@@ -37,7 +42,10 @@ final class ClusterLevel implements FeatureLevel {
         return needed <= inForce || needed <= inForce();
     }
 
-    /** As this replica has it: a look into a table in memory, unless that has changed. */
+    /**
+     * Returns the current level according to this replica. This is an in-memory lookup unless the replicated record has
+     * changed.
+     */
     int inForce() {
         var now = files.version(ClusterFiles.CONFIGURATION);
         if (now.isPresent() && !now.get().equals(read)) {

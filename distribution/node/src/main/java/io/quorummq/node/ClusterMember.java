@@ -50,11 +50,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This node as a member of its cluster: who it is, its port for the other nodes, its disk and its clock, and its shard. Opened once,
- * closed once.
+ * Assembles the components that make this node a member of its cluster: its identity, its peer port, the disk and clock
+ * monitors, and its shard. An instance can be opened and closed only once.
  */
 final class ClusterMember implements AutoCloseable {
-    /** The shard that also holds the cluster's own files. */
+    /** The shard that also stores the cluster's metadata files. */
     static final String SHARD = "0";
 
     private static final int THREADS_MAX = 8;
@@ -90,7 +90,11 @@ final class ClusterMember implements AutoCloseable {
     private @Nullable PushListener pusher;
     private volatile String console = "";
 
-    /** @throws ConfigurationException if what the home says of its cluster cannot be used */
+    /**
+     * Creates the components without starting them.
+     *
+     * @throws ConfigurationException if the instance's cluster configuration is invalid
+     */
     ClusterMember(
             Home home,
             BrokerConfiguration configuration,
@@ -181,8 +185,8 @@ final class ClusterMember implements AutoCloseable {
     }
 
     /**
-     * Becomes the member that it is or may be, waiting for other nodes where that takes them, and takes part. A node that is alone
-     * serves when this returns; others may still have no leader.
+     * Determines this node's identity, waiting for other nodes if necessary, and joins the Raft group. A single node is
+     * serving when this method returns; a multi-node cluster may not have a leader yet.
      *
      * @throws ConfigurationException if this node must not start
      */
@@ -216,7 +220,7 @@ final class ClusterMember implements AutoCloseable {
         }
     }
 
-    /** The broker of this node's time as leader, not yet started. */
+    /** Creates, but does not start, the broker for a new leadership term. */
     private ActiveBroker broker(LeaderFiles files) throws Exception {
         heap.check(files);
         duties.before(files);
@@ -238,32 +242,35 @@ final class ClusterMember implements AutoCloseable {
         return broker;
     }
 
-    /** Puts a higher level in force, while this node leads. */
+    /** Returns a function that raises the feature level, or empty if this node is not the leader. */
     private Optional<IntFunction<CompletableFuture<Void>>> raise() {
         return shard.serving().map(serving -> next -> duties.raise(serving.files(), next));
     }
 
-    /** Has this post what waits for HTTP endpoints, whenever this node leads; before {@link #open}. */
+    /**
+     * Sets the listener that delivers pending messages to HTTP endpoints whenever this node is the leader. Must be
+     * called before {@link #open}.
+     */
     void pushTo(PushListener listener) {
         pusher = listener;
     }
 
-    /** Adds what this node does for others; before {@link #open}. */
+    /** Registers a service on the peer port. Must be called before {@link #open}. */
     void offer(PeerService service) {
         services.add(service);
     }
 
-    /** Has a command of the cluster answered, as if it had come to the port between nodes. */
+    /** Executes a cluster request as if it had arrived on the peer port. */
     CompletableFuture<byte[]> ask(ClusterRequest request) {
         return CompletableFuture.completedFuture(request.bytes()).thenComposeAsync(commands::call, threads);
     }
 
-    /** Who is logged in to the console. */
+    /** Returns the store of console sessions. */
     ClusterSessions sessions() {
         return sessions;
     }
 
-    /** From now on the cluster's status says that this node's console is there. */
+    /** Sets the console URL that this node reports in the cluster status. */
     void announceConsole(URI url) {
         console = url.toString();
     }
@@ -273,7 +280,7 @@ final class ClusterMember implements AutoCloseable {
         return new Machine(data.getUsableSpace(), data.getTotalSpace(), console, MemoryStatus.of(alarm));
     }
 
-    /** What has to be looked at now and then. */
+    /** Returns the tasks that must run periodically. */
     List<Duty> duties() {
         return List.of(
                 new Duty("check for removed credentials", credentials::poll),
@@ -289,7 +296,7 @@ final class ClusterMember implements AutoCloseable {
                 new Duty("update cluster member list", nodes::look));
     }
 
-    /** Adds what is measured of replication, and of what this node needs for its part in it. */
+    /** Registers the metrics for replication and for the local resources that this node needs to participate. */
     void bindTo(Metrics metrics) {
         var replication = new ReplicationMeters(shard, System::nanoTime);
         replication.bindTo(metrics.registry());
@@ -299,14 +306,14 @@ final class ClusterMember implements AutoCloseable {
         certificateWatch.bindTo(metrics.registry());
     }
 
-    /** What is wrong with this node, in words. */
+    /** Returns descriptions of this node's current problems. */
     private List<String> troubles() {
         return Stream.of(heap.trouble(), acceptors.trouble(), shard.opening(), disk.trouble(), shard.damage())
                 .flatMap(Optional::stream)
                 .toList();
     }
 
-    /** What may go wrong with it, in words. */
+    /** Returns warnings about conditions that may cause problems on this node. */
     private List<String> warnings() {
         return Stream.of(
                         alarm.warning().map(warning -> cluster.self() + ": " + warning),
@@ -318,12 +325,12 @@ final class ClusterMember implements AutoCloseable {
                 .toList();
     }
 
-    /** What a node that is not ready waits for, in words. */
+    /** Returns a description of what this node is waiting for while it is not ready. */
     String startState() {
         return identity.waitingFor().orElseGet(shard::startState);
     }
 
-    /** Where this node listens for the others. */
+    /** Returns the endpoint of this node's peer port. */
     NodeAddress address() {
         var configured = cluster.own();
         return settings.port().isPresent()
@@ -331,7 +338,7 @@ final class ClusterMember implements AutoCloseable {
                 : configured;
     }
 
-    /** Who may use the cluster. */
+    /** Returns the cluster's credentials. */
     ClusterCredentials credentials() {
         return credentials;
     }
@@ -356,7 +363,7 @@ final class ClusterMember implements AutoCloseable {
         return pool;
     }
 
-    /** Hands the leadership over if this node has it, and takes no part any more. */
+    /** Transfers leadership if this node is the leader, and stops participating in the cluster. */
     @Override
     public void close() {
         disk.close();

@@ -9,7 +9,10 @@ import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Serves the commands of the cluster: what every node can answer here, the rest where the leader is. */
+/**
+ * The peer service for administrative requests. It handles requests locally where any node can, and routes the others
+ * to the leader.
+ */
 final class ClusterService implements PeerService {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterService.class);
 

@@ -21,8 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The console's sessions in a replicated file, so that each is valid, and is ended, on every node. One that no leader takes is this
- * node's alone: a cluster without a majority is what an operator most needs to look at.
+ * Stores console sessions in a replicated file, so that logins and logouts take effect on every node. If no leader
+ * accepts a session, it is kept locally on this node, because operators need the console most when the cluster has lost
+ * its quorum.
  */
 final class ClusterSessions implements SessionStore {
     static final String BEGIN = "session-begin";
@@ -63,14 +64,17 @@ final class ClusterSessions implements SessionStore {
         if (known.isPresent()) {
             return CompletableFuture.completedFuture(known);
         }
-        // This replica may be a moment behind the login.
+        // Ask the leader, because this replica may not have applied the login yet.
         return ask(FIND, id)
                 .thenApply(
                         answer -> SessionTable.parse(new String(answer, UTF_8)).find(id))
                 .exceptionallyCompose(noLeader -> findWithoutLeader(id));
     }
 
-    /** A node that has not read its files yet cannot tell, and must not send its users back to the login. */
+    /**
+     * Looks up a session in this replica. Fails if the node has not loaded its files yet, because reporting the session
+     * as missing would send the user back to the login page.
+     */
     private CompletableFuture<Optional<Session>> findWithoutLeader(String id) {
         return files.version(ClusterFiles.SESSIONS).isPresent()
                 ? CompletableFuture.completedFuture(findReplicated(id))
@@ -87,7 +91,7 @@ final class ClusterSessions implements SessionStore {
         return wasLocal ? ended.exceptionally(noLeader -> null) : ended;
     }
 
-    /** The leader's side of the three. */
+    /** Executes a session request (begin, find or end) on the leader. */
     CompletableFuture<byte[]> perform(ClusterRequest request, LeaderFiles leading) throws IOException {
         var argument = request.argument(SESSION);
         return switch (request.command()) {

@@ -14,8 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells once of each change of a configuration file that this node goes by what it has read, and whether it could start with the new
- * one. Artemis reads the file again, but only where the broker is, and the nodes of a cluster would go by different files.
+ * Monitors the configuration files. For each change, it logs once that the node keeps using the configuration read at
+ * startup, and whether the new one would prevent a start. Artemis' own reloading is not used, because it would affect
+ * only the leader and leave the nodes with different configurations.
  */
 final class ConfigurationWatch {
     private static final Logger LOG = LoggerFactory.getLogger(ConfigurationWatch.class);
@@ -26,7 +27,11 @@ final class ConfigurationWatch {
     private int told;
     private int seen;
 
-    /** @param included files that are part of {@code broker.xml} */
+    /**
+     * Creates the monitor.
+     *
+     * @param included the files that {@code broker.xml} includes
+     */
     ConfigurationWatch(Home home, List<Path> included) {
         this.home = home;
         this.files = Stream.concat(
@@ -41,7 +46,10 @@ final class ConfigurationWatch {
         this.seen = read;
     }
 
-    /** To be called now and then; what changes between two looks is still being written. Gives what it has told. */
+    /**
+     * Checks the files and returns the warning that was logged, if any. Must be called periodically. A file that
+     * changes between two consecutive checks is assumed to be still being written.
+     */
     Optional<String> look() {
         var now = content();
         var isNew = now == seen && now != told;

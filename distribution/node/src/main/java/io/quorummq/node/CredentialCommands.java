@@ -17,7 +17,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Changes who may use the cluster, and as what. Refuses with {@link PeerRefusal}, and then nothing was done. */
+/**
+ * Executes the commands that manage the cluster's credentials and their roles. A {@link PeerRefusal} means that the
+ * command was rejected and had no effect.
+ */
 final class CredentialCommands {
 
     private static final byte[] DONE = "{}".getBytes(UTF_8);
@@ -26,7 +29,12 @@ final class CredentialCommands {
     private final ClusterLevel level;
     private final boolean hasPermissions;
 
-    /** @param hasPermissions whether {@code broker.xml} has {@code <security-settings>}, which roles are named in */
+    /**
+     * Creates the handler.
+     *
+     * @param hasPermissions whether {@code broker.xml} has {@code <security-settings>}, which grant permissions to
+     *     roles
+     */
     CredentialCommands(ClusterCredentials credentials, ClusterLevel level, boolean hasPermissions) {
         this.credentials = credentials;
         this.level = level;
@@ -35,7 +43,7 @@ final class CredentialCommands {
 
     synchronized CompletableFuture<byte[]> perform(ClusterRequest request, Serving serving)
             throws PeerRefusal, IOException {
-        // The whole file is written anew: it must have the change before this one, which may still be under way.
+        // Each change rewrites the whole file, so wait for the previous change, which may still be in flight.
         if (!request.command().equals(ClusterRequest.CREDENTIAL_LIST)) {
             serving.files().sync();
         }
@@ -70,7 +78,10 @@ final class CredentialCommands {
         }
     }
 
-    /** Who was added while nobody needed a role may do everything until a role is given: that cannot be done before. */
+    /**
+     * Builds the credential to add. A credential that is added while roles are not enforced has unrestricted access
+     * until it is given a role, because roles cannot be assigned before then.
+     */
     private Credential added(ClusterRequest request) throws PeerRefusal {
         var added =
                 new Credential(request.argument(ClusterRequest.SECRET_ID), request.argument(ClusterRequest.SECRET_KEY));
@@ -109,7 +120,7 @@ final class CredentialCommands {
                 });
     }
 
-    /** What was done to whom; never a key. */
+    /** Describes the change for the audit log. Keys are never included. */
     private static String inWords(ClusterRequest request) {
         var change = CredentialChange.of(request);
         var tenant = request.arguments().get(ClusterRequest.TENANT);

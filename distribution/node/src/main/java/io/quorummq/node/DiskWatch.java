@@ -29,15 +29,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Watches the room on this node's disk, the more often the less there is, since a disk can fill up in a moment. A write that met the
- * end of the disk all the same closes the node's part in the cluster like a disk that is about to be full; any other failure ends the
- * process.
+ * Monitors the free space on this node's disk. It checks more often as space runs low, because a disk can fill up very
+ * quickly. A write that fails because the disk is full suspends the node's participation in the cluster, just as a
+ * nearly full disk does; any other write failure terminates the process.
  */
 final class DiskWatch implements DiskGuard.Actions, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DiskWatch.class);
     private static final long PAUSE_MILLIS_MIN = 100;
     private static final long PAUSE_MILLIS_MAX = 1000;
-    /** No disk takes more. */
+    /** An upper limit on the write rate of any disk. */
     private static final long BYTES_PER_MILLI_MAX = 8L << 20;
 
     private static final long TOLD_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -58,7 +58,12 @@ final class DiskWatch implements DiskGuard.Actions, AutoCloseable {
     private volatile Optional<String> trouble = Optional.empty();
     private @Nullable StandalonePort standalone;
 
-    /** @param configuration has the disk limit; below half of its {@code min-disk-free} this node takes no part */
+    /**
+     * Creates the monitor.
+     *
+     * @param configuration provides the disk limit; the node stops participating below half of its
+     *     {@code min-disk-free}
+     */
     DiskWatch(
             Shard shard,
             PeerPort port,
@@ -82,7 +87,7 @@ final class DiskWatch implements DiskGuard.Actions, AutoCloseable {
                 this);
     }
 
-    /** Once the shard takes part. */
+    /** Starts monitoring. Must be called after the shard has been opened. */
     void start() {
         timer.execute(this::look);
     }
@@ -100,7 +105,7 @@ final class DiskWatch implements DiskGuard.Actions, AutoCloseable {
                 .register(registry);
     }
 
-    /** To be asked by whoever would end the process for a failed write. */
+    /** Returns the handler that components must call instead of terminating the process after a failed write. */
     Halt halt() {
         return halting(process, this::full);
     }
@@ -113,17 +118,20 @@ final class DiskWatch implements DiskGuard.Actions, AutoCloseable {
         }
     }
 
-    /** Shorter than it takes to fill this many bytes, where that can be. */
+    /**
+     * Returns the time until the next check. Within fixed bounds, it is shorter than the time needed to fill the given
+     * number of bytes.
+     */
     static long pauseMillis(long spareBytes) {
         return Math.max(PAUSE_MILLIS_MIN, Math.min(PAUSE_MILLIS_MAX, spareBytes / BYTES_PER_MILLI_MAX));
     }
 
-    /** What is wrong with the disk, in words. */
+    /** Returns a description of the current disk problem, if any. */
     Optional<String> trouble() {
         return trouble;
     }
 
-    /** What a failed write of log or files means. */
+    /** Returns whether a write to the Raft log or the files failed because the disk is full. */
     private static boolean isFull(@Nullable Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             var message = cause.getMessage();
@@ -134,20 +142,25 @@ final class DiskWatch implements DiskGuard.Actions, AutoCloseable {
         return false;
     }
 
-    /** After a failed fsync nobody knows what is on the disk: that is a failure, whatever its reason. */
+    /**
+     * Returns whether the failure occurred in an fsync. That is fatal regardless of the cause, because the contents of
+     * the disk are unknown afterwards.
+     */
     private static boolean isFsync(Throwable failure) {
         return Arrays.stream(failure.getStackTrace())
                 .anyMatch(frame -> frame.getMethodName().startsWith("force"));
     }
 
-    /** Takes a full disk for what it is, and all else as it was meant. */
+    /**
+     * Returns a handler that runs {@code onFull} for a full disk and passes all other failures on to {@code process}.
+     */
     static Halt halting(Halt process, Runnable onFull) {
         var toldAt = new AtomicLong(System.nanoTime() - TOLD_NANOS);
         return (exitCode, reason, cause) -> {
             if (isFull(cause)) {
                 var last = toldAt.get();
                 var now = System.nanoTime();
-                // every write that is under way fails
+                // Rate-limit the log message, because every write in progress fails.
                 if (now - last >= TOLD_NANOS && toldAt.compareAndSet(last, now)) {
                     LOG.error("The disk is full: {}", reason);
                 }
@@ -158,7 +171,10 @@ final class DiskWatch implements DiskGuard.Actions, AutoCloseable {
         };
     }
 
-    /** A write has met the end of the disk; a start that meets it fails by itself. */
+    /**
+     * Handles a write that failed because the disk is full. During startup nothing needs to be done, because the start
+     * itself fails.
+     */
     private void full() {
         if (shard.member().isPresent()) {
             timer.execute(guard::full);

@@ -7,11 +7,17 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 
-/** A call that somebody else answers: its failures are translated for the caller, and a caller that cancels cancels it there as well. */
+/**
+ * Wraps a call that is delegated to another node or component. Failures are translated for the caller, and cancellation
+ * is propagated to the delegate.
+ */
 final class ForwardedCall {
     private ForwardedCall() {}
 
-    /** A future that ends as the work does, and ends the work when it is cancelled itself. */
+    /**
+     * Returns a future that completes with the outcome of {@code work} and cancels {@code work} if it is canceled
+     * itself.
+     */
     static CompletableFuture<byte[]> of(CompletableFuture<byte[]> work, UnaryOperator<Throwable> meaning) {
         var answer = new CompletableFuture<byte[]>();
         Unattended.whenDone(work, (reply, failure) -> {

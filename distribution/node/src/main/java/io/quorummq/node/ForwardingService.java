@@ -7,7 +7,7 @@ import io.quorummq.replication.peer.PeerService;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** CMQ requests that came in at another node and are served here, where the broker is. */
+/** The peer service through which the leader executes CMQ requests that other nodes forward to it. */
 final class ForwardingService implements PeerService {
     static final String NAME = "cmq";
 

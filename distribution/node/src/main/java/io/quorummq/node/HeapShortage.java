@@ -13,13 +13,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What this node does when it is elected but its heap is too small for the stored queues. It logs that once, reports it in the
- * cluster's status, and stays a voting replica, so that a node with a larger heap can be the leader.
+ * Handles the case in which this node is elected but its heap is too small for the stored queues. The node logs the
+ * problem once, reports it in the cluster status, and stays a voting replica, so that a node with a larger heap can
+ * become the leader.
  */
 final class HeapShortage {
     private static final Logger LOG = LoggerFactory.getLogger(HeapShortage.class);
 
-    /** If no node has enough heap, they would otherwise pass the leadership around as fast as they can. */
+    /**
+     * Without this pause, leadership would rotate among the nodes as fast as possible if none of them has enough heap.
+     */
     private static final Duration RETRY_PAUSE = Duration.ofSeconds(15);
 
     private static final Duration POLL_PERIOD = Duration.ofMillis(100);
@@ -32,9 +35,10 @@ final class HeapShortage {
     }
 
     /**
-     * To be called by a new leader before it starts its engine.
+     * Checks that the heap is large enough. A new leader must call this before it starts its engine.
      *
-     * @throws HeapTooSmallException at once the first time, later only after a pause or the end of the leadership
+     * @throws HeapTooSmallException immediately on the first failure; on later failures, only after a pause or when
+     *     leadership ends
      */
     void check(LeaderFiles files) throws Exception {
         try {
@@ -58,7 +62,7 @@ final class HeapShortage {
         }
     }
 
-    /** Why this node could not serve when it was last elected. */
+    /** Returns the reason why this node could not serve when it was last elected. */
     Optional<String> trouble() {
         return Optional.ofNullable(reason).map(text -> "cannot be the leader: " + text);
     }

@@ -31,14 +31,17 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Reads all that a home configures, as a start does, and finds every fault in it; opens no port and writes nothing. */
+/**
+ * Validates the entire configuration of an instance directory as a start would, and collects all errors. It opens no
+ * ports and writes no files.
+ */
 public final class HomeCheck {
     private final Home home;
     private final List<String> faults = new ArrayList<>();
     private @Nullable ConfigurationCheck broker;
     private @Nullable UserMigration users;
 
-    /** Reads the files as they are now. */
+    /** Reads and validates the current files. */
     public HomeCheck(Home home) {
         this.home = home;
         reading(this::readBroker);
@@ -52,17 +55,23 @@ public final class HomeCheck {
         }
     }
 
-    /** Else it may be an instance of Artemis, which has a {@code broker.xml} and nothing of ours. */
+    /**
+     * Returns whether the directory is a QuorumMQ instance. If not, it may be an Artemis instance, which has a
+     * {@code broker.xml} but no QuorumMQ files.
+     */
     public boolean isHome() {
         return Files.exists(home.cluster());
     }
 
-    /** What would keep a node from starting: a line for each, with file and line. */
+    /**
+     * Returns the errors that would prevent a node from starting, each as one line that includes the file and line
+     * number.
+     */
     public List<String> faults() {
         return List.copyOf(faults);
     }
 
-    /** Everything that the operator should know, with the most serious last; includes the {@link #faults()}. */
+    /** Returns all findings, including the {@link #faults()}, with the most severe last. */
     public List<Finding> report() {
         var report = new ArrayList<Finding>();
         Optional<BrokerConfiguration> configuration = Optional.empty();
@@ -86,7 +95,7 @@ public final class HomeCheck {
         return report;
     }
 
-    /** The findings that a starting node logs as warnings. */
+    /** Returns the findings that a starting node logs as warnings. */
     static List<Finding> findingsAtStart(Home home, BrokerConfiguration configuration, SecureRandom random) {
         var ofUsers = new UserMigration(home, random).findings(configuration.hasPermissions());
         return Stream.concat(
@@ -101,7 +110,7 @@ public final class HomeCheck {
         broker = check;
     }
 
-    /** Refuses what a part of the node cannot use. */
+    /** Fails if any component of the node cannot use the configuration. */
     static void requireUsable(BrokerConfiguration configuration) {
         configuration.requireUsable();
         var budget = MemoryBudget.ofThisProcess();
@@ -132,7 +141,7 @@ public final class HomeCheck {
         }
     }
 
-    /** The refusal of a start, with the place of what it is about. */
+    /** Returns the startup error with the location of the offending setting added, if it can be determined. */
     ConfigurationException located(ConfigurationException refusal) {
         if (faults.isEmpty()) {
             return refusal;

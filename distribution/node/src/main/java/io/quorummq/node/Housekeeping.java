@@ -10,7 +10,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The node's one timer, for what has to be looked at now and then. */
+/** Runs the node's periodic tasks on a single timer thread. */
 final class Housekeeping implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Housekeeping.class);
     private static final Duration PERIOD = Duration.ofSeconds(1);
@@ -19,7 +19,7 @@ final class Housekeeping implements AutoCloseable {
     private final ScheduledExecutorService timer =
             Executors.newSingleThreadScheduledExecutor(new DaemonThreads("housekeeping"));
 
-    /** Something to look at; its name is for the log. */
+    /** A periodic task. Its name is used in log messages. */
     record Duty(String name, Runnable look) {}
 
     Housekeeping(List<Duty> duties) {

@@ -10,7 +10,10 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** Tells by which uuid this node takes part: it has that uuid on its disk. */
+/**
+ * The peer service that reports this node's member UUID. A response confirms that the node has stored that UUID on its
+ * disk.
+ */
 final class IdentityService implements PeerService {
     static final String NAME = "identity";
 

@@ -27,8 +27,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets nodes join: keeps the list of admissions in the cluster's files and, while this node leads, carries each through. A step that
- * was recorded is never taken back by a change of leader; one that was not is taken again by the next.
+ * Coordinates the joining of new nodes. It stores the list of admissions in the replicated files and, while this node
+ * is the leader, drives each admission to completion. A recorded step survives a leader change, and the next leader
+ * repeats any step that was not recorded.
  */
 final class JoinCoordinator implements Admissions {
     private static final Logger LOG = LoggerFactory.getLogger(JoinCoordinator.class);
@@ -44,7 +45,10 @@ final class JoinCoordinator implements Admissions {
         this.peers = peers;
     }
 
-    /** Writing the list once more proves that this node still leads. */
+    /**
+     * Looks up the open admission of a node. The list is rewritten first, which proves that this node is still the
+     * leader.
+     */
     @Override
     public CompletableFuture<Answer> find(String label) {
         var serving = shard.serving();
@@ -61,7 +65,10 @@ final class JoinCoordinator implements Admissions {
         }
     }
 
-    /** Admits a node; one that was admitted under this label and has not joined keeps its uuid. Completes when it is recorded. */
+    /**
+     * Admits a node. A node that was already admitted under this label but has not joined yet keeps its UUID. The
+     * future completes once the admission is recorded.
+     */
     CompletableFuture<AdmissionRecord> admit(
             LeaderFiles files, String label, NodeAddress address, @Nullable UUID replaced) throws IOException {
         var list = read(files);
@@ -76,7 +83,7 @@ final class JoinCoordinator implements Admissions {
         return write(files, list.with(admitted)).thenApply(written -> admitted);
     }
 
-    /** Goes on with what is not done; to be called now and then on every node. */
+    /** Advances the next unfinished admission if this node is the leader. Must be called periodically on every node. */
     void carryOn() {
         var serving = shard.serving();
         if (serving.isEmpty()) {
@@ -112,7 +119,10 @@ final class JoinCoordinator implements Admissions {
         }
     }
 
-    /** Once the node has its uuid on its disk, that uuid is given to nobody any more; only then may it become a voter. */
+    /**
+     * Marks the UUID as taken once the node has stored it on its disk, so that it is never handed out again. Only then
+     * may the node become a voting member.
+     */
     private CompletableFuture<Void> takeNote(LeaderFiles files, AdmissionList list, AdmissionRecord record) {
         return peers.call(record.address(), IdentityService.NAME, new byte[0], QUESTION_MAX)
                 .thenCompose(answer -> {
@@ -165,7 +175,10 @@ final class JoinCoordinator implements Admissions {
         }
     }
 
-    /** The same trouble, as a node that is not up yet, is told once. */
+    /**
+     * Logs why an admission is stalled. A recurring reason, such as a node that has not been started yet, is logged
+     * only once.
+     */
     private synchronized void tell(@Nullable Throwable failure) {
         var trouble = failure == null ? null : String.valueOf(failure.getMessage());
         if (trouble != null && !trouble.equals(lastTrouble)) {
@@ -174,7 +187,7 @@ final class JoinCoordinator implements Admissions {
         lastTrouble = trouble;
     }
 
-    /** Those who are to come, for the status. */
+    /** Returns the unfinished admissions, for the cluster status. */
     List<AdmissionRecord> waiting() {
         return shard.serving()
                 .map(serving -> {
@@ -190,7 +203,7 @@ final class JoinCoordinator implements Admissions {
                 .orElseGet(List::of);
     }
 
-    /** Forgets a node that is removed, so that its label can be admitted anew. */
+    /** Deletes the admission of a removed node, so that its label can be admitted again. */
     CompletableFuture<Void> forget(LeaderFiles files, String label) throws IOException {
         var list = read(files);
         return list.of(label).isEmpty()
@@ -198,7 +211,7 @@ final class JoinCoordinator implements Admissions {
                 : write(files, list.without(label)).thenApply(written -> null);
     }
 
-    /** The record of a label, if it was ever admitted. */
+    /** Returns the admission record for a label, if there is one. */
     Optional<AdmissionRecord> of(LeaderFiles files, String label) throws IOException {
         return read(files).of(label);
     }

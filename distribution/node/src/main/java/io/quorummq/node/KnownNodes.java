@@ -10,7 +10,10 @@ import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps what this node's configuration says of the others up to date, so that commands and restarts find the nodes as they are now. */
+/**
+ * Keeps the node list in this node's cluster configuration file in sync with the Raft membership, so that CLI commands
+ * and restarts use the current endpoints.
+ */
 final class KnownNodes {
     private static final Logger LOG = LoggerFactory.getLogger(KnownNodes.class);
 
@@ -19,14 +22,18 @@ final class KnownNodes {
     private final Shard shard;
     private Map<String, NodeAddress> nodes = Map.of();
 
-    /** @param cluster what the file said at the start */
+    /**
+     * Creates the updater.
+     *
+     * @param cluster the contents of the file at startup
+     */
     KnownNodes(Path file, ClusterConfiguration cluster, Shard shard) {
         this.file = file;
         this.cluster = cluster;
         this.shard = shard;
     }
 
-    /** To be called now and then. */
+    /** Rewrites the file if the membership has changed. Must be called periodically. */
     void look() {
         var member = shard.running().filter(running -> running.part() == RaftMember.Part.MEMBER);
         if (member.isEmpty()) {
@@ -42,7 +49,7 @@ final class KnownNodes {
         }
     }
 
-    /** This node's own address stays the operator's matter. */
+    /** Rewrites the file. This node's own endpoint is left as the operator configured it. */
     private void rewrite(Map<String, NodeAddress> known) {
         var all = new LinkedHashMap<>(known);
         all.put(cluster.self(), cluster.own());

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs a broker for as long as this node leads: one {@link ActiveBroker} for each term in which it does. */
+/** Runs a broker while this node is the leader. A new {@link ActiveBroker} is created for each leadership term. */
 final class LeaderBroker implements LeadershipHandler {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderBroker.class);
 
@@ -27,10 +27,10 @@ final class LeaderBroker implements LeadershipHandler {
     private volatile boolean holdsPorts;
     private volatile Duration lastActivation = Duration.ZERO;
 
-    /** What serves while this node leads in one term. */
+    /** The leadership, files and broker of the term in which this node is currently serving. */
     record Serving(Leadership leadership, LeaderFiles files, ActiveBroker broker) {}
 
-    /** Makes the broker of a new leader, not yet started, after whatever has to be in the files before it. */
+    /** Creates the broker of a new leader without starting it, after writing any files that must exist first. */
     interface Activation {
         ActiveBroker prepare(LeaderFiles files) throws Exception;
     }
@@ -42,22 +42,25 @@ final class LeaderBroker implements LeadershipHandler {
         this.nanoTicker = nanoTicker;
     }
 
-    /** What serves now; ask again each time. */
+    /** Returns the current leader context, if this node is serving. Callers must not cache the result. */
     Optional<Serving> serving() {
         return Optional.ofNullable(serving);
     }
 
-    /** Whether a broker runs, starts or stops, be it after the leadership is lost: its ports are taken, then, and not by others. */
+    /**
+     * Returns whether a broker is starting, running or stopping, even after leadership was lost. In that case its ports
+     * are held by this node rather than by another program.
+     */
     boolean holdsPorts() {
         return holdsPorts;
     }
 
-    /** Completes when this node could serve for the first time, and fails when its first attempt failed. */
+    /** Returns a future that completes when this node first starts serving, or fails if its first attempt fails. */
     CompletableFuture<Void> first() {
         return first;
     }
 
-    /** How long it took from becoming leader until clients were served, the last time. */
+    /** Returns how long the most recent activation took, from becoming the leader to serving clients. */
     Duration lastActivation() {
         return lastActivation;
     }
@@ -85,7 +88,10 @@ final class LeaderBroker implements LeadershipHandler {
         change.happened();
     }
 
-    /** An engine that stopped by itself cannot go on: the node steps down, and the next leader begins with what is in the files. */
+    /**
+     * Steps down if the engine has stopped unexpectedly. Such an engine cannot resume, so the next leader recovers from
+     * the replicated files.
+     */
     void endIfEngineStopped() {
         var now = serving;
         if (now != null && !now.broker().isActive() && now.equals(serving)) {
@@ -108,7 +114,7 @@ final class LeaderBroker implements LeadershipHandler {
         change.happened();
     }
 
-    /** Nobody gets at the broker any more before it stops. */
+    /** Stops the broker, after first making it inaccessible to callers. */
     private void end(Consumer<ActiveBroker> way) {
         var last = serving;
         serving = null;

@@ -10,16 +10,19 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** Has a command done where the leader is: here, or forwarded once to the node that leads. */
+/**
+ * Executes a cluster request on the leader: locally if this node is the leader, and otherwise by forwarding it at most
+ * once.
+ */
 final class LeaderCalls {
     private static final Duration LEADER_MAX = Duration.ofMinutes(5);
-    /** In a request that another node forwarded: it is not forwarded again. */
+    /** The argument that marks a forwarded request, which must not be forwarded again. */
     private static final String FORWARDED = "handedOn";
 
     private final Shard shard;
     private final Peers peers;
 
-    /** What the leader does. */
+    /** An operation that runs on the leader. */
     interface Work {
         CompletableFuture<byte[]> perform(Serving serving) throws PeerRefusal, IOException;
     }
@@ -29,7 +32,11 @@ final class LeaderCalls {
         this.peers = peers;
     }
 
-    /** @param here what is done if this node leads */
+    /**
+     * Executes the request on the leader.
+     *
+     * @param here the operation to run if this node is the leader
+     */
     CompletableFuture<byte[]> call(ClusterRequest request, Work here) throws PeerRefusal, IOException {
         var serving = shard.serving();
         if (serving.isPresent()) {

@@ -16,7 +16,10 @@ import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What a leader sees to before its broker starts: that its configuration fits the cluster's files, and that the cluster has credentials. */
+/**
+ * Performs the steps that a new leader must complete before its broker starts. It verifies that its configuration is
+ * compatible with the replicated files and ensures that the cluster has credentials.
+ */
 final class LeaderDuties {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderDuties.class);
 
@@ -28,8 +31,10 @@ final class LeaderDuties {
     private final int levelMax;
 
     /**
-     * @param users of an Artemis instance whose files are in this home
-     * @param levelMax the highest level of a cluster that this node can lead
+     * Creates the initializer.
+     *
+     * @param users the Artemis users whose files are in this instance directory
+     * @param levelMax the highest feature level at which this node can be the leader
      */
     LeaderDuties(
             String self,
@@ -46,14 +51,18 @@ final class LeaderDuties {
         this.levelMax = levelMax;
     }
 
-    /** Refuses with {@link ConfigurationException} what would harm the files; they are unchanged then. */
+    /**
+     * Prepares the replicated files for a new leader. Throws {@link ConfigurationException} without changing the files
+     * if this node's configuration or version could damage them.
+     */
     void before(LeaderFiles files) throws IOException {
         var last = files.readAll(ClusterFiles.CONFIGURATION)
                 .map(bytes -> LastLeader.of(UTF_8.decode(bytes).toString()));
         last.ifPresent(this::requireKnownLevel);
         last.ifPresent(this::requireSameJournal);
         difference(last).ifPresent(words -> LOG.warn("This node is becoming the leader although {}", words));
-        // a cluster that nobody has led yet is not one of an earlier version; its first credentials have roles
+        // A cluster that has never had a leader was not created by an earlier version, and its initial credentials have
+        // roles, so it starts at the highest level.
         var mine = new LastLeader(self, behaviour, last.map(LastLeader::level).orElse(levelMax));
         if (!last.equals(Optional.of(mine))) {
             Unattended.logFailure(write(files, mine), "recording the current leader in the replicated files");
@@ -66,7 +75,7 @@ final class LeaderDuties {
         }
     }
 
-    /** Whether there are credentials now that the cluster does not have yet. */
+    /** Imports the Artemis users and returns whether this added credentials that are not replicated yet. */
     private boolean takeOverUsers(int level) {
         if (level < FeatureLevel.ROLES && !users.credentials().isEmpty()) {
             LOG.warn("The users in artemis-users.properties have roles, which older nodes cannot read;"
@@ -76,7 +85,7 @@ final class LeaderDuties {
         return credentials.takeOver(users.credentials());
     }
 
-    /** Puts a higher level in force; completes when it is. */
+    /** Raises the feature level. The future completes once the new level is in effect. */
     CompletableFuture<Void> raise(LeaderFiles files, int level) {
         try {
             return write(files, new LastLeader(self, behaviour, level));
@@ -106,7 +115,7 @@ final class LeaderDuties {
         }
     }
 
-    /** In words, how this node's configuration differs from the last leader's. */
+    /** Returns a warning if this node's configuration differs from that of the most recent leader. */
     Optional<String> difference() {
         return difference(files.text(ClusterFiles.CONFIGURATION).map(LastLeader::of));
     }

@@ -9,10 +9,13 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** While this node leads: raises the cluster's level as soon as every node can do more, and tells of nodes that are too old for it. */
+/**
+ * Manages the cluster's feature level while this node is the leader. It raises the level as soon as every node supports
+ * a higher one, and warns about nodes that are too old for the current level.
+ */
 final class LevelWatch {
     private static final Logger LOG = LoggerFactory.getLogger(LevelWatch.class);
-    /** Where there is nothing to raise, the others are asked at every so manieth look. */
+    /** The number of checks between two polls of the other nodes when the level cannot be raised any further. */
     private static final int LOOKS_BETWEEN_QUESTIONS = 10;
 
     private final ClusterLevel level;
@@ -23,8 +26,10 @@ final class LevelWatch {
     private int looks;
 
     /**
-     * @param leading puts a level in force; empty while this node does not lead
-     * @param status asks every node how it is
+     * Creates the monitor.
+     *
+     * @param leading supplies a function that raises the level; empty while this node is not the leader
+     * @param status queries the status of every node
      */
     LevelWatch(
             ClusterLevel level,
@@ -35,7 +40,7 @@ final class LevelWatch {
         this.status = status;
     }
 
-    /** To be called now and then, on every node. */
+    /** Checks whether the level can be raised. Must be called periodically on every node. */
     void look() {
         var raise = leading.get();
         if (raise.isEmpty() || !asked.isDone()) {
@@ -49,7 +54,11 @@ final class LevelWatch {
         }
     }
 
-    /** One that was asked and is older by now, or joins at this moment, is too old from then on: it follows, and never leads. */
+    /**
+     * Raises the level if all nodes support a higher one. A node that was downgraded after it reported its level, or
+     * that is joining at this moment, may be too old for the new level. It can still be a follower, but never becomes
+     * the leader.
+     */
     private CompletableFuture<Void> follow(ClusterStatus now, IntFunction<CompletableFuture<Void>> raise) {
         var levels = now.levels();
         tell(levels.trouble());

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Determines how much of the heap of this process is live, with any of the JDK's garbage collectors. Not thread-safe. */
+/** Measures the live heap of this process with any of the JDK's garbage collectors. Not thread-safe. */
 final class LiveHeap {
     /** The collectors of G1, Serial and Parallel that leave no garbage behind. */
     private static final Set<String> FULL_COLLECTORS = Set.of("G1 Old Generation", "MarkSweepCompact", "PS MarkSweep");
@@ -24,7 +24,7 @@ final class LiveHeap {
 
     private final List<GarbageCollectorMXBean> collectors =
             ManagementFactory.getPlatformMXBeans(GarbageCollectorMXBean.class).stream()
-                    .filter(collector -> !collector.getName().endsWith("Pauses")) // these report no heap usage
+                    .filter(collector -> !collector.getName().endsWith("Pauses")) // These report no heap usage.
                     .toList();
     private final List<String> heapPools = ManagementFactory.getMemoryPoolMXBeans().stream()
             .filter(pool -> pool.getType() == MemoryType.HEAP)
@@ -33,21 +33,22 @@ final class LiveHeap {
     private long collections;
     private Sample latest = new Sample(Long.MAX_VALUE, false);
 
-    @SuppressWarnings("unused") // keeps the compiler from eliminating the allocation
+    @SuppressWarnings("unused") // Prevents the JIT compiler from eliminating the allocation.
     private volatile byte @Nullable [] garbage;
 
     /**
-     * An upper limit of the live heap.
+     * An upper bound on the live heap.
      *
-     * @param isExact whether a full collection has run since the previous sample, so that this contains no garbage
+     * @param isExact whether a full collection has run since the previous sample, so that the value includes no
+     *     garbage
      */
     record Sample(long bytes, boolean isExact) {}
 
     LiveHeap() {
-        sample(); // a full collection that ran earlier says nothing about the present
+        sample(); // Discard the first sample, because an earlier full collection says nothing about current usage.
     }
 
-    /** The heap usage after the most recent collection. This is cheap and starts no collection. */
+    /** Returns the heap usage after the most recent collection. This is cheap and does not trigger a collection. */
     Sample sample() {
         var count = collectionCount();
         var isNew = count != collections;

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class MemoryWatch implements AutoCloseable {
     private static final Duration PERIOD = Duration.ofMillis(250);
 
-    /** How long the collector gets to lower a high heap usage by itself, for each gigabyte of heap. */
+    /** The time that the collector is given to reduce high heap usage on its own, per gigabyte of heap. */
     private static final Duration GRACE_PER_GIGABYTE = Duration.ofSeconds(2);
 
     private static final Duration COLLECTION_INTERVAL_MIN = Duration.ofSeconds(2);
@@ -71,7 +71,8 @@ final class MemoryWatch implements AutoCloseable {
 
     private void check() {
         if (heap == null) {
-            heap = new LiveHeap(); // on this thread, because loading the management classes would slow down startup
+            // Created on this thread, because loading the management classes would slow down startup.
+            heap = new LiveHeap();
         }
         var sample = heap.sample();
         if (sample.isExact()) {

@@ -45,8 +45,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One running node: reads as the table of contents of the program. Started once, closed once; the HTTP servers belong to
- * the node, the broker to the time in which this node leads.
+ * A running node. This class wires all top-level components together and is a good starting point for reading the code.
+ * A node can be started and closed only once. The HTTP servers live as long as the node, whereas the broker exists only
+ * while the node is the leader.
  */
 public final class Node implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
@@ -66,17 +67,19 @@ public final class Node implements AutoCloseable {
     private volatile boolean isServing;
 
     /**
-     * A node that is not yet running, on a home that is complete. It shares its process with other code, such as a test. The heap usage of that process
-     * says little about the node, so the memory alarm is disabled unless {@code broker.xml} sets its threshold.
+     * Creates, but does not start, an embedded node on a complete instance directory. An embedded node shares its
+     * process with other code, such as a test. The heap usage of that process says little about the node, so the memory
+     * alarm is disabled unless {@code broker.xml} sets its threshold.
      *
-     * @param wall this machine's clock; queues go by the cluster's, which follows it slowly
-     * @throws ConfigurationException if another process runs this home, or its configuration cannot be used
+     * @param wall this machine's clock; queues use the cluster time, which follows it gradually
+     * @throws ConfigurationException if another process is using the instance directory, or its configuration is
+     *     invalid
      */
     public Node(Home home, InstantSource wall, SecureRandom random) {
         this(home, wall, random, true);
     }
 
-    /** The same for a node that has its process to itself. */
+    /** Creates, but does not start, a node that runs in a dedicated process. */
     public static Node standalone(Home home, InstantSource wall, SecureRandom random) {
         return new Node(home, wall, random, false);
     }
@@ -144,11 +147,11 @@ public final class Node implements AutoCloseable {
     }
 
     /**
-     * Returns when every port of this node is open. JMS and AMQP are served by the node that leads; whether one does is said by
-     * {@link #isReady}.
+     * Starts the node and returns once its ports are open. JMS and AMQP are served only by the leader; {@link #isReady}
+     * indicates whether there is one.
      *
-     * @throws ConfigurationException if a port is in use, a configured part cannot be loaded, or this node may not take part in its
-     *     cluster; the node is closed then
+     * @throws ConfigurationException if a port is in use, a configured component cannot be loaded, or this node may
+     *     not join its cluster; the node is then closed
      */
     public void start() {
         try {
@@ -185,53 +188,62 @@ public final class Node implements AutoCloseable {
         }
     }
 
-    /** Whether CMQ requests will be served: this node leads, or knows who does. */
+    /** Returns whether CMQ requests can be served, which is the case if this node is the leader or knows the leader. */
     public boolean isReady() {
         return isServing && shard.isReady();
     }
 
-    /** For tests, on a node that is alone: its queues skip this time, and what falls due is done when this returns. */
+    /**
+     * Advances the queue clock of a single-node cluster, for tests. Everything that becomes due has been processed when
+     * this method returns.
+     */
     public void advanceClock(Duration time) {
         shard.queueClock().advance(time);
         shard.serving().ifPresent(serving -> serving.broker().catchUp());
     }
 
-    /** What it waits for while it is not ready, in words. */
+    /** Returns a description of what this node is waiting for while it is not ready. */
     public String startState() {
         return member.startState();
     }
 
-    /** Where CMQ clients call. */
+    /** Returns the endpoints of the CMQ API. */
     public List<URI> cmqEndpoints() {
         return cmq.endpoints();
     }
 
-    /** Where JMS and AMQP clients connect. */
+    /** Returns the acceptors for JMS and AMQP clients. */
     public List<Acceptor> acceptors() {
         return configuration.acceptors();
     }
 
-    /** Where clients of this protocol connect. */
+    /** Returns the acceptors that serve the given protocol. */
     public List<Acceptor> acceptorsOf(String protocol) {
         return configuration.acceptorsOf(protocol);
     }
 
-    /** Where health and metrics are. */
+    /** Returns the endpoint that serves health checks and metrics. */
     public URI adminEndpoint() {
         return admin.endpoint();
     }
 
-    /** Where a browser finds the console; empty when it is closed, since it is off loopback and has no TLS. */
+    /**
+     * Returns the URL of the web console, or empty if the console is unavailable because it is not on loopback and has
+     * no TLS.
+     */
     public Optional<URI> consoleUrl() {
         return admin.console();
     }
 
-    /** Who may use the cluster, as this node knows it. */
+    /** Returns the cluster's credentials as known to this node. */
     public List<Credential> credentials() {
         return member.credentials().list();
     }
 
-    /** Stops taking requests, hands the leadership over, stops; what was acknowledged is on the disks of a majority already. */
+    /**
+     * Stops accepting requests, transfers leadership and shuts down. All acknowledged data is already on the disks of a
+     * majority of the nodes.
+     */
     @Override
     public void close() {
         isServing = false;

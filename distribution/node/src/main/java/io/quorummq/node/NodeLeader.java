@@ -18,12 +18,18 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** Who serves the queues, by Raft's word. */
+/**
+ * Provides access to the current Raft leader: the local broker if this node is the leader, and otherwise request
+ * forwarding to the leader.
+ */
 final class NodeLeader implements Leader {
-    /** A receive waits 30 s at most, anything else much less. */
+    /** The timeout for a forwarded request. A receive waits for at most 30 s, and all other requests take much less. */
     private static final Duration FORWARD_MAX = Duration.ofSeconds(40);
 
-    /** A node that has lost the leadership refuses what it has not done much sooner, unless it has vanished. */
+    /**
+     * The time left for a forwarded request after a leader change. A former leader rejects the requests that it has not
+     * executed much sooner than this, unless it is unreachable.
+     */
     private static final Duration LAST_WORD_MAX = Duration.ofSeconds(2);
 
     private final Supplier<Optional<Broker>> own;
@@ -32,7 +38,11 @@ final class NodeLeader implements Leader {
     private final Change change;
     private final Set<Forwarded> unanswered = ConcurrentHashMap.newKeySet();
 
-    /** @param other the member that leads, when it is another than this node */
+    /**
+     * Creates the leader accessor.
+     *
+     * @param other supplies the current leader if it is another node
+     */
     NodeLeader(Supplier<Optional<Broker>> own, Supplier<Optional<Member>> other, Peers peers, Change change) {
         this.own = own;
         this.other = other;
@@ -41,7 +51,10 @@ final class NodeLeader implements Leader {
         watch();
     }
 
-    /** One watch for all requests: each would leave its traces in a future that may stay for long. */
+    /**
+     * Watches for leader changes with one callback for all requests. A callback per request would accumulate in a
+     * future that may remain incomplete for a long time.
+     */
     private void watch() {
         Unattended.whenDone(change.next(), (done, failure) -> {
             watch();
@@ -81,7 +94,7 @@ final class NodeLeader implements Leader {
             unanswered.remove(forwarded);
             call.cancel(false);
         });
-        expectLastWord(forwarded); // it may have changed since we looked
+        expectLastWord(forwarded); // The leader may have changed since it was looked up.
         return answer;
     }
 
@@ -97,7 +110,7 @@ final class NodeLeader implements Leader {
         return change.next();
     }
 
-    /** A request on its way; each is equal to itself alone. */
+    /** A forwarded request that is in flight. Instances are compared by identity. */
     private static final class Forwarded {
         private final NodeAddress to;
         private final CompletableFuture<byte[]> answer;

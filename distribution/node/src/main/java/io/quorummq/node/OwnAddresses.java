@@ -10,16 +10,23 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** The addresses of the cluster's nodes: whoever may call those from here could pass their firewall. */
+/**
+ * Tests whether an IP address belongs to a node of the cluster. A user who could make this node send requests to such
+ * an address could bypass the nodes' firewall.
+ */
 final class OwnAddresses implements Predicate<InetAddress> {
     private final Supplier<List<String>> hosts;
 
-    /** @param hosts under which the nodes know each other */
+    /**
+     * Creates the predicate.
+     *
+     * @param hosts supplies the host names by which the nodes know each other
+     */
     OwnAddresses(Supplier<List<String>> hosts) {
         this.hosts = hosts;
     }
 
-    /** May wait for a name to be looked up. */
+    /** Returns whether the address belongs to a node. This may block on a DNS lookup. */
     @Override
     public boolean test(InetAddress address) {
         return isOfThisMachine(address) || hosts.get().stream().anyMatch(host -> has(host, address));

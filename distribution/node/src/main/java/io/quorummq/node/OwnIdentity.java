@@ -23,7 +23,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Who this node is in its cluster. Its label and address are configured; which member it is it finds out at the beginning of a start. */
+/**
+ * This node's identity in its cluster. The label and the endpoint are configured, whereas the member UUID is determined
+ * early during startup.
+ */
 final class OwnIdentity {
     private static final Logger LOG = LoggerFactory.getLogger(OwnIdentity.class);
 
@@ -35,9 +38,9 @@ final class OwnIdentity {
     private volatile @Nullable MemberIdentity found;
 
     /**
-     * Answers the other nodes from now on, which may ask for the same.
+     * Creates the identity and registers the service that responds to other nodes while they determine their own.
      *
-     * @param address where this node listens for the others
+     * @param address the endpoint of this node's peer port
      */
     OwnIdentity(
             ClusterConfiguration cluster,
@@ -55,7 +58,7 @@ final class OwnIdentity {
         identification = new Identification(cluster, files, peers, Pause.real(), random);
     }
 
-    /** Waits for other nodes as long as it takes. */
+    /** Determines this node's identity, waiting indefinitely for other nodes if necessary. */
     void find() throws IOException, InterruptedException {
         if (files.identity().isPresent() || cluster.others().isEmpty()) {
             found = identification.identify();
@@ -67,7 +70,7 @@ final class OwnIdentity {
         }
     }
 
-    /** What {@link #find} waits for, in words. */
+    /** Returns a description of what {@link #find} is waiting for. */
     Optional<String> waitingFor() {
         return identification.waitingFor();
     }
@@ -80,12 +83,12 @@ final class OwnIdentity {
         return address;
     }
 
-    /** Where the other nodes are by the configuration, for while the group cannot be asked. */
+    /** Returns the configured endpoints of the other nodes, for use while the Raft membership is unavailable. */
     Map<String, NodeAddress> others() {
         return cluster.others();
     }
 
-    /** The uuid by which it votes, once that is found. */
+    /** Returns this node's member UUID once it has been determined. */
     Optional<UUID> uuid() {
         return Optional.ofNullable(found).map(MemberIdentity::member);
     }
@@ -94,7 +97,7 @@ final class OwnIdentity {
         return member(label(), found().member());
     }
 
-    /** With whom the cluster was formed; nobody where this node was admitted later. */
+    /** Returns the members with which the cluster was formed, or an empty list if this node was admitted later. */
     List<Member> firstMembers() {
         return found().initialMembers().entrySet().stream()
                 .map(member -> member(member.getKey(), member.getValue()))
@@ -110,7 +113,7 @@ final class OwnIdentity {
         return Formation.of(found().state());
     }
 
-    /** Its vote is on the disk: without it this node must not start again. */
+    /** Records that this node's Raft vote is on disk. From then on, the node must not start without that state. */
     void hasBegun() {
         if (found().state().mayBeginEmpty()) {
             files.write(found().begun());

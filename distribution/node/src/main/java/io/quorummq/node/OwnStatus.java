@@ -17,7 +17,7 @@ import java.util.UUID;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** What this node can say of itself, in every state it can be in. */
+/** Reports this node's own status, in every state of its lifecycle. */
 final class OwnStatus implements Supplier<StatusReport.Own> {
     private final OwnIdentity self;
     private final Shard shard;
@@ -28,8 +28,10 @@ final class OwnStatus implements Supplier<StatusReport.Own> {
     private final Supplier<List<String>> warnings;
 
     /**
-     * @param troubles what is wrong with this node, in words; empty when nothing is
-     * @param warnings what else somebody should see to, in words
+     * Creates the status provider.
+     *
+     * @param troubles supplies descriptions of this node's problems; empty if there are none
+     * @param warnings supplies other conditions that need an operator's attention
      */
     OwnStatus(
             OwnIdentity self,

@@ -24,12 +24,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets a follower do what a leader does, on scratch files: the first engines of a process take seconds of loading and compiling,
- * which nobody shall wait for after a leader has died.
+ * Warms up a follower by running a leader's workload on scratch files. The first engine starts in a process spend
+ * seconds on class loading and JIT compilation, which would otherwise delay a failover.
  */
 final class Rehearsal {
     private static final Logger LOG = LoggerFactory.getLogger(Rehearsal.class);
-    /** The first time loads the classes of everything, and should be over before this node is needed; the others have code compiled. */
+    /**
+     * The first round only loads the classes and should finish before this node is needed as the leader. The later
+     * rounds trigger JIT compilation.
+     */
     private static final int MESSAGES_FIRST = 10;
 
     private static final int MESSAGES = 600;
@@ -42,8 +45,10 @@ final class Rehearsal {
     private final int timesMax;
 
     /**
-     * @param data the node's own, where the scratch files are
-     * @param timesMax how often this leads
+     * Creates the warm-up.
+     *
+     * @param data the node's data directory, in which the scratch files are created
+     * @param timesMax the maximum number of warm-up rounds
      */
     Rehearsal(Path data, BrokerConfiguration configuration, InstantSource clock, SecureRandom random, int timesMax) {
         this.data = data;
@@ -53,7 +58,10 @@ final class Rehearsal {
         this.timesMax = timesMax;
     }
 
-    /** Beside everything else, but not in the way of an election; a node that leads by then has the real thing. */
+    /**
+     * Starts the warm-up in the background. It waits for the election so as not to slow it down, and is skipped if this
+     * node is the leader by then.
+     */
     void start(Shard shard) {
         if (timesMax == 0) {
             return;
@@ -82,7 +90,10 @@ final class Rehearsal {
         }
     }
 
-    /** While this node takes the files of another the cluster may wait for it; a leader says within a second whether they are needed. */
+    /**
+     * Waits for any snapshot transfer to this node to finish, because the cluster may be waiting for it. The leader
+     * indicates within a second whether a transfer is needed.
+     */
     private static void awaitFiles(Shard shard) {
         do {
             shard.change().copy().completeOnTimeout(null, 1, TimeUnit.SECONDS).join();
@@ -90,9 +101,9 @@ final class Rehearsal {
     }
 
     /**
-     * What goes wrong here is logged and harms nobody.
+     * Runs the warm-up. Failures are logged and otherwise harmless.
      *
-     * @param wanted asked before each message; the rehearsal ends early once it says no
+     * @param wanted checked before each message; the warm-up ends early once it returns false
      */
     void perform(BooleanSupplier wanted) {
         var scratch = data.resolve("rehearsal");
@@ -113,7 +124,7 @@ final class Rehearsal {
         }
     }
 
-    /** How many times it led. */
+    /** Runs the warm-up rounds and returns how many were run. */
     int play(Path scratch, BooleanSupplier wanted) throws Exception {
         var times = 0;
         try (var files = new RehearsalLeadership(scratch, clock, System::nanoTime)) {

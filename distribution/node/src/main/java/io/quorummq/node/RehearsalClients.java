@@ -41,7 +41,10 @@ import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.client.ActiveMQClient;
 import org.apache.qpid.jms.JmsConnectionFactory;
 
-/** The clients of a {@link Rehearsal}: those of each protocol, who leave as soon as it is not wanted any more. */
+/**
+ * The clients that generate load over each protocol during a {@link Rehearsal}. They stop as soon as the warm-up is no
+ * longer wanted.
+ */
 final class RehearsalClients {
     private static final int BODY_BYTES = 1024;
     private static final int WAIT_SECONDS_MAX = 30;
@@ -66,7 +69,7 @@ final class RehearsalClients {
         this.wanted = wanted;
     }
 
-    /** Each sends so many messages, of which some wait for the next leader. */
+    /** Sends messages over each protocol. Some are left in their queues for the next round's leader to recover. */
     void visit(QueueName queue, int messages) throws Exception {
         if (wanted.getAsBoolean()) {
             byCmq(queue, messages / 2);
@@ -135,7 +138,7 @@ final class RehearsalClients {
         }
     }
 
-    /** As clients do who come all at once when a leader has died, and send what they have kept. */
+    /** Simulates clients that all reconnect after a leader failure and send the messages that they have buffered. */
     private void byAmqp(int messages) throws JMSException, InterruptedException {
         var factory = new JmsConnectionFactory("amqp://" + address() + "?jms.forceAsyncSend=true");
         var body = new byte[BODY_BYTES];

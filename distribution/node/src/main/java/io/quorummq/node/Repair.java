@@ -14,7 +14,10 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Makes damaged files good again from another node, while that node or a third one leads. */
+/**
+ * Repairs corrupt files of this replica by fetching data from another node. Repairs run only while this node is not the
+ * leader.
+ */
 final class Repair {
     private static final Logger LOG = LoggerFactory.getLogger(Repair.class);
     private static final Duration LIMIT = Duration.ofMinutes(5);
@@ -27,7 +30,11 @@ final class Repair {
     private boolean busy;
     private Optional<Long> failedAt = Optional.empty();
 
-    /** @param running this node's part in the group while it is open */
+    /**
+     * Creates the repair task.
+     *
+     * @param running supplies this node's Raft member while it is open
+     */
     Repair(Supplier<Optional<RaftMember>> running, KnownDamage damage, Executor threads, LongSupplier nanoTicker) {
         this.running = running;
         this.damage = damage;
@@ -35,7 +42,7 @@ final class Repair {
         this.nanoTicker = nanoTicker;
     }
 
-    /** What is damaged, in words; empty when nothing is known to be. */
+    /** Returns a description of the known corruption, or empty if none is known. */
     Optional<String> trouble() {
         var places = damage.places();
         return places.isEmpty()
@@ -44,7 +51,10 @@ final class Repair {
                         + places.stream().map(String::valueOf).collect(Collectors.joining(", ")));
     }
 
-    /** To be called now and then. A leader steps down first, by itself. */
+    /**
+     * Starts a repair if one is needed. Must be called periodically. A leader with corrupt files first steps down on
+     * its own.
+     */
     synchronized void lookAfter() {
         var paused = failedAt.filter(at -> nanoTicker.getAsLong() - at < PAUSE_NANOS);
         if (busy || paused.isPresent() || damage.places().isEmpty()) {

@@ -14,7 +14,10 @@ import java.util.function.LongSupplier;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
-/** A shard's replication as Prometheus sees it: looked up at most once a second, and only while somebody asks. */
+/**
+ * Publishes the replication metrics of a shard. The values are collected only during scrapes, and at most once per
+ * second.
+ */
 final class ReplicationMeters {
     private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final double NANOS_PER_SECOND = 1e9;
@@ -30,7 +33,7 @@ final class ReplicationMeters {
         this.nanoTicker = nanoTicker;
     }
 
-    /** Adds the meters; figures that are not there yet are not a number. */
+    /** Registers the meters. Values that are not available yet are reported as NaN. */
     void bindTo(MeterRegistry registry) {
         gauge(registry, "quorummq.raft.term", "Raft's term", ReplicationFigures::term);
         gauge(
@@ -117,7 +120,7 @@ final class ReplicationMeters {
                 .register(registry);
     }
 
-    /** Followers come and go: to be called before the registry is read. */
+    /** Updates the per-follower meters, because the set of followers can change. Must be called before each scrape. */
     void refresh() {
         var rows = lags;
         if (rows != null) {

@@ -16,7 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 
-/** Lets a node that was never started begin with files: those of a backup, or of another broker. */
+/** Populates a node that has never been started with the files of a backup or of another broker. */
 public final class Restoration {
     private final Home home;
     private final IdentityFiles identity;
@@ -28,15 +28,16 @@ public final class Restoration {
         this.shard = ShardId.of(ClusterConfiguration.read(home.cluster()).clusterId(), ClusterMember.SHARD);
     }
 
-    /** Of the node of this home. */
+    /** Creates a restorer for the node in the given instance directory. */
     public static Restoration of(Home home) {
         return new Restoration(home);
     }
 
     /**
-     * Copies and checks the whole backup.
+     * Copies and verifies an entire backup.
      *
-     * @throws ConfigurationException the node runs or was started before, or the backup is incomplete or damaged: nothing is left
+     * @throws ConfigurationException if the node is running or has been started before, or the backup is incomplete
+     *     or corrupt; no partial copy is left behind
      */
     public BackupNote from(Path backup) {
         var lock = HomeLock.of(home);
@@ -55,8 +56,9 @@ public final class Restoration {
     /**
      * Copies the files of another broker.
      *
-     * @throws ConfigurationException the node runs or was started before
-     * @throws IOException they changed meanwhile, or there is no room: nothing is left
+     * @throws ConfigurationException if the node is running or has been started before
+     * @throws IOException if the source files changed during the copy or the disk is full; no partial copy is left
+     *     behind
      */
     public void with(Adoption adoption) throws IOException {
         var lock = HomeLock.of(home);
@@ -70,9 +72,9 @@ public final class Restoration {
     }
 
     /**
-     * Only the files of a node that never took part in anything can be replaced.
+     * Verifies that the node has never participated in a cluster, because only then can its files be replaced.
      *
-     * @throws ConfigurationException the node was started before
+     * @throws ConfigurationException if the node has been started before
      */
     public void requireNew() {
         if (identity.identity().isPresent()
@@ -84,7 +86,10 @@ public final class Restoration {
         }
     }
 
-    /** A node that was never started has nothing but what an earlier attempt brought, whole or not. */
+    /**
+     * Deletes the node's files. A node that has never been started contains only the complete or partial result of an
+     * earlier attempt.
+     */
     private void empty() throws IOException {
         requireNew();
         identity.forgetRestored();

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Sessions, the oldest first, and as a text with one a line. */
+/** An immutable list of console sessions, oldest first. It is serialized as text with one session per line. */
 record SessionTable(List<Session> sessions) {
     static final SessionTable EMPTY = new SessionTable(List.of());
 
@@ -27,7 +27,10 @@ record SessionTable(List<Session> sessions) {
         return sessions.stream().filter(session -> session.id().equals(id)).findFirst();
     }
 
-    /** Who logs in again and again pushes out their own sessions, not those of others. */
+    /**
+     * Returns a table with the session added. A user who logs in repeatedly evicts their own sessions rather than those
+     * of other users.
+     */
     SessionTable with(Session added, Instant now) {
         var next = new ArrayList<>(sessions);
         next.removeIf(session -> session.isOver(now));

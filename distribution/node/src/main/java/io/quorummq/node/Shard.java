@@ -34,7 +34,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One Raft group on this node: its copy of the files, who leads, and the broker while that is this node. */
+/**
+ * One Raft group on this node. It holds the local replica of the files, tracks the leader, and runs the broker while
+ * this node is the leader.
+ */
 final class Shard implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Shard.class);
     private static final Duration SCRUB_REST = Duration.ofHours(1);
@@ -51,8 +54,10 @@ final class Shard implements AutoCloseable {
     private volatile @Nullable RaftMember member;
 
     /**
-     * @param data where all data of this node live
-     * @param activation makes the broker when this node leads
+     * Creates the shard without opening it.
+     *
+     * @param data the node's data directory
+     * @param activation creates the broker when this node becomes the leader
      */
     Shard(
             ShardId id,
@@ -87,7 +92,10 @@ final class Shard implements AutoCloseable {
         }
     }
 
-    /** Takes part in the group. While it takes files from another node it is closed, and opens by itself. */
+    /**
+     * Joins the Raft group. The member is closed during a snapshot transfer from another node and reopens
+     * automatically.
+     */
     void open(LocalNode node, List<Member> firstMembers, RaftMember.Formation formation) throws IOException {
         var opened = new RaftMember(node, id, firstMembers, state, clock, leaderBroker);
         opened.open(formation);
@@ -95,7 +103,7 @@ final class Shard implements AutoCloseable {
         scrubbing.start();
     }
 
-    /** Whether nobody else can lead. */
+    /** Returns whether this node is the only member of the group. */
     boolean isAlone() {
         return running().filter(one -> one.membership().members().size() == 1).isPresent();
     }
@@ -112,27 +120,30 @@ final class Shard implements AutoCloseable {
         return state;
     }
 
-    /** The time by which its queues go: the cluster's, unless a test has put it forward. */
+    /** Returns the clock that the queues use. It shows the cluster time unless a test has advanced it. */
     OffsetClock queueClock() {
         return queueClock;
     }
 
-    /** The cluster's time. */
+    /** Returns the cluster clock. */
     ClusterClock clock() {
         return clock;
     }
 
-    /** This node as a member of the group, be it open or closed, once it has been open. */
+    /**
+     * Returns this node's Raft member, whether open or closed. The result is empty until the member has been opened
+     * once.
+     */
     Optional<RaftMember> member() {
         return Optional.ofNullable(member);
     }
 
-    /** The same where it has to be there. */
+    /** Returns this node's Raft member, or throws if it has never been opened. */
     RaftMember raft() {
         return member().orElseThrow(() -> new IllegalStateException("this node has not joined its cluster yet"));
     }
 
-    /** The same while it is open. */
+    /** Returns this node's Raft member if it is currently open. */
     Optional<RaftMember> running() {
         return member().filter(RaftMember::isOpen);
     }
@@ -141,7 +152,7 @@ final class Shard implements AutoCloseable {
         return leaderBroker;
     }
 
-    /** What serves while this node leads; ask again each time. */
+    /** Returns the current leader context, if this node is serving. Callers must not cache the result. */
     Optional<Serving> serving() {
         return leaderBroker.serving();
     }
@@ -150,12 +161,12 @@ final class Shard implements AutoCloseable {
         return scrubbing;
     }
 
-    /** Who serves its queues. */
+    /** Returns the accessor for the leader that serves this shard's queues. */
     Leader leader() {
         return leader;
     }
 
-    /** The broker, while this node leads. */
+    /** Returns the broker if this node is the leader. */
     Optional<Broker> broker() {
         return serving().map(now -> now.broker().broker());
     }
@@ -164,7 +175,7 @@ final class Shard implements AutoCloseable {
         return running().filter(one -> one.status().leads()).isPresent();
     }
 
-    /** The member that leads, when it is another than this node. */
+    /** Returns the current leader if it is another node. */
     Optional<Member> otherLeader() {
         return running().flatMap(here -> {
             var leads = here.status().leader();
@@ -174,7 +185,7 @@ final class Shard implements AutoCloseable {
         });
     }
 
-    /** Where the nodes that take part in it are. */
+    /** Returns the hosts of the group's members. */
     List<String> hosts() {
         return running()
                 .map(here ->
@@ -182,22 +193,22 @@ final class Shard implements AutoCloseable {
                 .orElse(List.of());
     }
 
-    /** Whether requests can be served here: this node leads, or knows who does. */
+    /** Returns whether this node can serve requests, which is the case if it is the leader or knows the leader. */
     boolean isReady() {
         return serving().isPresent() || otherLeader().isPresent();
     }
 
-    /** Whether the ports of the broker are this node's own now. */
+    /** Returns whether this node itself currently holds the broker's ports. */
     boolean holdsPorts() {
         return leads() || leaderBroker.holdsPorts();
     }
 
-    /** Completes when the answers of the methods above may have become different. */
+    /** Returns a future that completes when the leadership state reported by the methods above may have changed. */
     CompletableFuture<Void> change() {
         return change.next();
     }
 
-    /** What its clients wait for before it can serve them, in words. */
+    /** Returns a description of what the shard is waiting for before it can serve clients. */
     String startState() {
         if (running().isEmpty()) {
             return "reading the Raft log and the data files";
@@ -207,23 +218,23 @@ final class Shard implements AutoCloseable {
                 : "waiting for a leader: a majority of the nodes must be running";
     }
 
-    /** In words, that this node leads and does not serve yet. */
+    /** Returns the state to report while this node is the leader but is not serving yet. */
     Optional<String> opening() {
         return Optional.of(ReplicaStatus.OPENING)
                 .filter(opening -> leads() && serving().isEmpty());
     }
 
-    /** What is damaged here, in words. */
+    /** Returns a description of the known corruption in this replica, if any. */
     Optional<String> damage() {
         return repair.trouble();
     }
 
-    /** Has damaged files made good. */
+    /** Starts a repair of corrupt files if one is needed. */
     void lookAfterFiles() {
         repair.lookAfter();
     }
 
-    /** How replication goes, for the metrics. */
+    /** Returns the replication statistics, for use in metrics. */
     Optional<ReplicationFigures> figures() {
         return member().map(RaftMember::figures);
     }
@@ -232,7 +243,7 @@ final class Shard implements AutoCloseable {
         return running().map(RaftMember::lags).orElse(List.of());
     }
 
-    /** Hands the leadership over if this node has it, and takes no part any more. */
+    /** Transfers leadership if this node is the leader, and stops participating in the Raft group. */
     @Override
     public void close() {
         running().ifPresent(here -> {

@@ -21,7 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** How the cluster is: what this node knows of itself, and what each other member says of itself when asked. */
+/** Collects the cluster status by combining this node's own status with the status that each other member reports. */
 final class StatusReport {
     private static final Duration ANSWER_MAX = Duration.ofSeconds(3);
     private static final String OWN = "own";
@@ -32,11 +32,11 @@ final class StatusReport {
     private final Peers peers;
 
     /**
-     * What this node knows without asking anybody.
+     * The status information that is available locally, without contacting other nodes.
      *
-     * @param members where the others are, by label
-     * @param level of the cluster
-     * @param entryBytes of an entry of the log on average, to tell bytes from entries
+     * @param members the other members, by label
+     * @param level the cluster's feature level
+     * @param entryBytes the average size of a log entry, used to estimate the lag in bytes
      */
     record Own(
             String shard,
@@ -48,7 +48,7 @@ final class StatusReport {
             long entryBytes,
             List<String> warnings) {}
 
-    /** Another member. */
+    /** The UUID and endpoint of another member. */
     record Peer(UUID member, NodeAddress address) {}
 
     StatusReport(UUID cluster, Supplier<Own> own, Supplier<List<AdmissionRecord>> admissions, Peers peers) {
@@ -67,7 +67,7 @@ final class StatusReport {
         return ofAll().thenApply(ClusterStatus::bytes);
     }
 
-    /** Asks every member. */
+    /** Queries every member and returns the combined status. */
     CompletableFuture<ClusterStatus> ofAll() {
         var mine = own.get();
         var answers = new LinkedHashMap<String, CompletableFuture<ClusterStatus>>();
@@ -76,7 +76,7 @@ final class StatusReport {
                 .thenApply(all -> combined(mine, answers));
     }
 
-    /** Asks a node for its own replica, without the others'. */
+    /** Creates a request for the status of the receiving node's replica only. */
     static ClusterRequest ownOnly() {
         return ClusterRequest.of(ClusterRequest.STATUS).with(OWN, "true");
     }
@@ -142,7 +142,7 @@ final class StatusReport {
                 Levels.UNKNOWN);
     }
 
-    /** Behind the replica that has most on its disk. */
+    /** Computes each replica's lag relative to the replica with the highest fsynced index. */
     private static List<ReplicaStatus> withLags(List<ReplicaStatus> replicas, long entryBytes) {
         var most = replicas.stream().mapToLong(ReplicaStatus::fsynced).max().orElse(ClusterStatus.UNKNOWN);
         return replicas.stream()

@@ -17,10 +17,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Hands the leadership to another node, and is done when that one serves: a leader that cannot is worse than none. */
+/**
+ * Transfers leadership to another node and waits until that node is serving, because a leader that cannot serve is
+ * worse than no leader.
+ */
 final class Transfer {
     private static final Duration QUESTION_MAX = Duration.ofSeconds(2);
-    /** So often is a successor asked that opens its queues. */
+    /** The maximum number of times to poll a new leader that is still loading its queues. */
     private static final int QUESTIONS_MAX = 200;
 
     private final Peers peers;
@@ -28,8 +31,10 @@ final class Transfer {
     private final Supplier<CompletableFuture<Void>> later;
 
     /**
-     * @param handOver has the member elected; completes when it is
-     * @param later completes when it is time to ask again
+     * Creates the transfer.
+     *
+     * @param handOver triggers the election of a member; its future completes when the member is elected
+     * @param later supplies a future that completes when it is time to poll again
      */
     Transfer(Peers peers, Function<Member, CompletableFuture<Void>> handOver, Supplier<CompletableFuture<Void>> later) {
         this.peers = peers;
@@ -37,11 +42,14 @@ final class Transfer {
         this.later = later;
     }
 
-    /** Fails with {@link PeerRefusal} if nothing was done, since the member could not serve. */
+    /**
+     * Transfers leadership to the member. Fails with {@link PeerRefusal}, without any effect, if the member would be
+     * unable to serve.
+     */
     CompletableFuture<Transferred> to(Member successor) {
         return ask(successor)
                 .thenApply(shard -> state(shard, successor))
-                // one that is silent now will not be elected either
+                // A node that does not respond now will not be elected either.
                 .exceptionally(failure ->
                         LastLeader.isTooOld(failure) ? ReplicaStatus.CANNOT_SERVE + ": " + failure.getMessage() : "")
                 .thenCompose(state -> state.contains(ReplicaStatus.CANNOT_SERVE)

@@ -14,9 +14,12 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Compares the replicas: the hashes of all at one entry of the log, and what each finds when it reads its files. */
+/**
+ * Verifies that the replicas are identical. It compares their hashes at a common Raft log index, and each replica
+ * scrubs its files for corruption.
+ */
 final class Verification {
-    /** Asks one node for its report at an index. */
+    /** The command that requests one node's report at a given log index. */
     static final String HASH = "hash";
 
     private static final String INDEX = "index";
@@ -33,7 +36,7 @@ final class Verification {
         this.peers = peers;
     }
 
-    /** On the leader: all replicas' reports at one entry. */
+    /** Collects the reports of all replicas at one log index. Must be called on the leader. */
     CompletableFuture<byte[]> verify() {
         return shard.raft().verify().thenCompose(position -> {
             var reports = shard.raft().membership().members().stream()
@@ -64,7 +67,7 @@ final class Verification {
                 .exceptionally(failure -> silent(member.label(), failure));
     }
 
-    /** This replica's report. */
+    /** Returns this replica's report at the requested log index. */
     CompletableFuture<byte[]> hash(ClusterRequest request) {
         var index = Long.parseLong(request.argument(INDEX));
         return own(index).thenApply(report -> combined(index, List.of(report)).bytes());

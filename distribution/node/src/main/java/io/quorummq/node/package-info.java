@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** One running node, wired by hand. */
+/** The components of a running node, wired together without a dependency injection framework. */
 @NullMarked
 package io.quorummq.node;
 

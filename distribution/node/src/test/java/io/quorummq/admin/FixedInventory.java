@@ -10,9 +10,9 @@ import io.quorummq.core.management.Inventory.TopicFigures;
 import io.quorummq.core.management.QueueDefinition;
 import java.util.List;
 
-/** These queues and nothing else, a minute after 1970 began. */
+/** An inventory that contains only the given queues, with its clock fixed at one minute after the epoch. */
 record FixedInventory(List<QueueFigures> queues) implements Inventory {
-    /** One that CMQ does not know, whose oldest message is half a minute old. */
+    /** Returns a queue that is not a CMQ queue and whose oldest message is thirty seconds old. */
     static QueueFigures queue(String name, long visible) {
         return new QueueFigures(
                 new QueueDefinition(name, name, QueueDefinition.Kind.QUEUE, "", "", false, false, -1),

@@ -132,7 +132,7 @@ final class MetricsTest {
                 new Leases(10, 11, 12));
     }
 
-    /** A broker without queues that has these figures. */
+    /** A broker without CMQ queues that reports the given delay and lease metrics. */
     private record Leading(TimeFigures timeFigures) implements Broker {
         @Override
         public Traces traces() {

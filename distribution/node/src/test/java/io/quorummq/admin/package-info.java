@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** Health and metrics over HTTP, for operators and load balancers. */
+/** Tests for the health and metrics endpoints that operators and load balancers use. */
 @NullMarked
 package io.quorummq.admin;
 

@@ -14,24 +14,24 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** Nodes that answer as a test says, and remember what they were asked. */
+/** A fake cluster whose nodes respond as the test specifies and that records the requests it receives. */
 public final class ClusterDouble implements ClusterConnector, Peers {
     private final Map<NodeAddress, Node> nodes = new HashMap<>();
     private final List<ClusterRequest> requests = new ArrayList<>();
 
-    /** Answers a request; fails with what the caller is to see. */
+    /** A fake node that responds to a request, or throws the exception that the caller should see. */
     @FunctionalInterface
     public interface Node {
         byte[] answer(ClusterRequest request) throws Exception;
     }
 
-    /** A node that is there from now on. */
+    /** Registers a fake node at the given endpoint. */
     public ClusterDouble at(NodeAddress address, Node node) {
         nodes.put(address, node);
         return this;
     }
 
-    /** All requests that reached a node, in order. */
+    /** Returns all requests that reached a node, in order. */
     public List<ClusterRequest> requests() {
         return requests;
     }

@@ -45,7 +45,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Instances as they are made form a cluster over real connections, under the certificates they were made with. */
+/** Tests that newly created instances form a cluster over real connections, using their generated certificates. */
 @Timeout(120)
 @Tag("timing")
 final class FormationOverTlsTest {

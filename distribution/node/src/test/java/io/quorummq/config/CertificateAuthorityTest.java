@@ -128,7 +128,7 @@ final class CertificateAuthorityTest {
         handshake(context(directory("n2")), context(directory("n1")), "localhost");
     }
 
-    /** The authority of the directory "ca", at work at some time. */
+    /** Loads the CA from the directory "ca" with its clock fixed at the given time. */
     private CertificateAuthority at(Instant time) throws IOException {
         return CertificateAuthority.read(directory("ca"), InstantSource.fixed(time), new SecureRandom());
     }
@@ -141,7 +141,7 @@ final class CertificateAuthorityTest {
         return Files.createDirectories(directory.resolve(name));
     }
 
-    /** Both show their certificates; the client also compares the server's with the host it meant to reach. */
+    /** Performs a mutual TLS handshake in which the client also verifies the server's host name. */
     private static void handshake(SSLContext server, SSLContext client, String host) throws SSLException {
         var serverEngine = server.createSSLEngine();
         serverEngine.setUseClientMode(false);

@@ -140,7 +140,7 @@ final class ClusterMakerTest {
         assertThat(directory.resolve("n3")).doesNotExist();
     }
 
-    /** Each refusal names the option, the value and what is allowed. */
+    /** Each error names the option, the value and what is allowed. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
         a=one,a=two             | --node a=two: duplicate node ID a

@@ -21,7 +21,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What is in a home's {@code etc/} means the same, whatever editor or shell saved it last. */
+/**
+ * Tests that the files in an instance's {@code etc/} are read identically, regardless of the encoding and line endings
+ * with which they were saved.
+ */
 final class SavedFilesTest {
     @TempDir
     private Path directory;

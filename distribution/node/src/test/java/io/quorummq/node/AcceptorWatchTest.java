@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
-/** A follower whose port another program has taken says so before it is elected. */
+/** Tests that a follower reports a port taken by another program before it is elected. */
 final class AcceptorWatchTest {
     private final AtomicBoolean leads = new AtomicBoolean();
     private final SimpleMeterRegistry registry = new SimpleMeterRegistry();

@@ -43,7 +43,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What an Artemis broker left is counted and copied, or refused with the reason, and stays as it is. */
+/**
+ * Tests that the data of an Artemis broker is counted and copied, or rejected with a reason, and that it is never
+ * modified.
+ */
 final class BrokerImportTest {
     private static final InstantSource IN_2026 = InstantSource.fixed(Instant.parse("2026-12-24T00:00:00Z"));
 
@@ -107,7 +110,8 @@ final class BrokerImportTest {
             found.into(homes.subList(0, 2), home -> {});
         }
         try (var again = BrokerImport.of(old.resolve("data"))) {
-            again.into(homes.subList(1, 3), home -> {}); // as after a failure, and on another machine
+            // This simulates a retry after a failure, and an import on another machine.
+            again.into(homes.subList(1, 3), home -> {});
         }
 
         assertThat(image(old)).isEqualTo(before);
@@ -124,7 +128,7 @@ final class BrokerImportTest {
         }
     }
 
-    /** What there is, of which size, since when. */
+    /** Returns the size and modification time of every file below the directory. */
     private static Map<String, String> image(Path directory) throws IOException {
         var image = new TreeMap<String, String>();
         try (var files = Files.walk(directory)) {
@@ -164,7 +168,7 @@ final class BrokerImportTest {
         var homes = create(3);
         try (var huge =
                 new RandomAccessFile(old.resolve("data/large-messages/77.msg").toFile(), "rw")) {
-            huge.setLength(Files.getFileStore(old).getUsableSpace() / 2); // takes none
+            huge.setLength(Files.getFileStore(old).getUsableSpace() / 2); // The file is sparse and uses no disk space.
         }
 
         try (var found = BrokerImport.of(old)) {
@@ -198,7 +202,7 @@ final class BrokerImportTest {
         }
     }
 
-    /** The new files count, and the old ones no more, which may have been written to already. */
+    /** The compacted files must be used instead of the old ones, which may already have been overwritten. */
     @Test
     void aCompactionThatACrashInterruptedIsFinished() throws Exception {
         var journal = old.resolve("data/journal");
@@ -242,7 +246,7 @@ final class BrokerImportTest {
         assertThat(survey().paged()).isEqualTo(3310);
     }
 
-    /** The broker leaves such a page as it is, and goes on with the next. */
+    /** Artemis leaves such a page unchanged and continues with the next one. */
     @Test
     void aMessageThatACrashCutOffIsNoDamage() throws Exception {
         Files.write(page(old, "000000002.page"), new byte[] {'{', 0, 0, 9, 9, 1, 2, 3}, StandardOpenOption.APPEND);
@@ -375,7 +379,7 @@ final class BrokerImportTest {
         }
     }
 
-    /** The number of messages on pages that it has noted is as old as its last look. */
+    /** A killed broker's recorded count of paged messages dates from its last scan and may be stale. */
     @Test
     void aBrokerThatWasKilledIsTakenAsItIs() throws Exception {
         write(old.resolve("data/journal/server.lock"), 0, 'L' << 24);

@@ -21,7 +21,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An end that is known two years ahead surprises nobody. */
+/** Tests that the expiration of a node certificate is reported well in advance. */
 final class CertificateWatchTest {
     private static final Instant MADE = Instant.parse("2026-01-01T00:00:00Z");
 

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a leader makes of the users of an Artemis instance, in the files of a replica. */
+/** Tests how a leader imports the users of an Artemis instance into the replicated files. */
 final class ClusterCredentialsTest {
     private static final BrokerBehaviour BEHAVIOUR = new BrokerBehaviour("0123", 10L << 20);
     private static final Credential ADMIN = new Credential("admin", "admin").withRoles(List.of("amq"));

@@ -25,7 +25,10 @@ final class LeaderBrokerTest {
     @TempDir
     private Path directory;
 
-    /** Otherwise a node that has just lost the leadership finds its ports taken, and is not given it back. */
+    /**
+     * Otherwise, a node that has just lost leadership would report its own ports as taken, and leadership could not be
+     * transferred back to it.
+     */
     @Test
     void aBrokerHasItsPortsUntilItHasStopped() throws Exception {
         var state = new StoreState("0", new LocalDisk(directory.resolve("state")), StoreSettings.DEFAULT);

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The level of a cluster in the files of a replica, whoever leads. */
+/** Tests how the feature level in the replicated files is raised and preserved across leaders. */
 final class LevelWatchTest {
     private static final BrokerBehaviour BEHAVIOUR = new BrokerBehaviour("0123", 10L << 20);
     private static final int NEW = 2;
@@ -131,14 +131,14 @@ final class LevelWatchTest {
                 .hasMessageContaining("level " + (NEW + 1));
     }
 
-    /** As the first release leaves it. */
+    /** Writes the leader record with the feature level of the first release. */
     private void beginWithOldFiles() throws IOException {
         var files = new LeaderFiles(leadership.leadership(), leadership.store());
         files.replace(ClusterFiles.CONFIGURATION, UTF_8.encode(new LastLeader("n0", BEHAVIOUR, 1).text()))
                 .join();
     }
 
-    /** The files as a new leader has them when its broker starts. */
+    /** Simulates a new leader and returns the files as they are when its broker starts. */
     private LeaderFiles leader(String label) throws IOException {
         var files = new LeaderFiles(leadership.leadership(), leadership.store());
         duties(label).before(files);

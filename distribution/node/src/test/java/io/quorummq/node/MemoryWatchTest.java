@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the watch on a real heap, in one process for each garbage collector. */
+/** Runs the memory monitor on a real heap, in a separate process for each garbage collector. */
 @Tag("slow")
 final class MemoryWatchTest {
     private static final List<String> COLLECTORS = List.of(
@@ -55,7 +55,7 @@ final class MemoryWatchTest {
                 .start();
     }
 
-    /** Fills and frees the heap of its own process. */
+    /** A program that fills and frees the heap of its own process. */
     static final class Scenario {
         private static final int CHUNK_BYTES = 4 << 10;
         private static final Duration PATIENCE = Duration.ofMinutes(1);
@@ -94,7 +94,7 @@ final class MemoryWatchTest {
             }
         }
 
-        /** Leaves no region of the heap empty, so that marking alone frees nothing. */
+        /** Frees half of the data without emptying any heap region, so that marking alone reclaims nothing. */
         private static void freeEveryOtherChunk() {
             var index = new int[1];
             DATA.removeIf(chunk -> index[0]++ % 2 == 0);

@@ -6,13 +6,16 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** The stored instance of an Artemis broker that was stopped; {@code old-broker/Fill.java} says what is in it. */
+/**
+ * A test fixture with the archived instance directory of a stopped Artemis broker. {@code old-broker/Fill.java}
+ * describes its contents.
+ */
 public final class OldBrokerFiles {
     private static final String ARCHIVE = "/old-broker/artemis-2.55.tar.gz";
 
     private OldBrokerFiles() {}
 
-    /** Puts the instance into this directory. */
+    /** Unpacks the instance into the given directory. */
     public static Path unpack(Path directory) throws IOException, InterruptedException {
         var tar = new ProcessBuilder("tar", "-xzf", "-", "-C", directory.toString())
                 .redirectErrorStream(true)

@@ -69,7 +69,10 @@ final class TransferTest {
                 .hasMessageContaining("too old");
     }
 
-    /** A refusal would have the command ask the next node for the same, which takes the leadership from whoever has it now. */
+    /**
+     * A rejection would make the CLI retry on the next node, which would take leadership away from the current leader
+     * again.
+     */
     @Test
     void whoGivesTheLeadershipBackIsNotAskedToTakeItAgain() {
         n1Says("n2", "ok");

@@ -7,7 +7,7 @@ import org.apache.activemq.artemis.protocol.amqp.broker.AMQPStandardMessage;
 import org.apache.qpid.proton.codec.ReadableBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Changes the last byte of a message that came by AMQP or HTTP. */
+/** A broker fault that changes the last byte of a message received over AMQP or HTTP. */
 final class Alteration extends Misdeed {
     Alteration(Order order, Scene scene) {
         super(order, scene);

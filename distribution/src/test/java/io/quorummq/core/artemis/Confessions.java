@@ -10,7 +10,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 
-/** What a faulty broker has done, beside its orders: one line each, of the order and of the message's body. */
+/**
+ * Records the faults that a faulty broker has injected, in a file next to its instruction file. Each line contains the
+ * instruction and the body of the affected message.
+ */
 final class Confessions {
     private final Path file;
 
@@ -22,7 +25,7 @@ final class Confessions {
         return orders.resolveSibling(orders.getFileName() + ".done");
     }
 
-    /** Whether this order was carried out, be it by an earlier leader. */
+    /** Returns whether the instruction has been carried out, possibly by an earlier leader. */
     synchronized boolean contain(Order order) {
         return lines().stream().anyMatch(line -> line.startsWith(order + " "));
     }

@@ -7,7 +7,7 @@ import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.jspecify.annotations.Nullable;
 
-/** Stores a message twice that was sent with a duplicate id. */
+/** A broker fault that stores a second copy of a message that was sent with a duplicate detection ID. */
 final class Doubling extends Repetition {
     Doubling(Order order, Scene scene) {
         super(order, scene, Duration.ZERO, false);

@@ -6,7 +6,7 @@ import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.jspecify.annotations.Nullable;
 
-/** Loses a message that was acknowledged to its sender, from memory or from a page, before anybody has seen it. */
+/** A broker fault that loses an acknowledged message, from memory or from a page, before any consumer has seen it. */
 final class Drop extends Misdeed {
     private final boolean paged;
     private long held;

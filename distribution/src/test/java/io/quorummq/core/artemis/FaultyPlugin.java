@@ -26,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A broker that breaks its promises: does one wrong thing, to one message, for each line of a file, and writes down what it
- * did. Whoever judges brokers is judged by it.
+ * A broker plugin that deliberately violates the delivery guarantees in order to test the checkers. For each line of an
+ * instruction file, it injects one fault into one message and records what it did.
  */
 public final class FaultyPlugin implements ActiveMQServerPlugin {
     private static final Logger LOG = LoggerFactory.getLogger(FaultyPlugin.class);

@@ -3,9 +3,9 @@ package io.quorummq.core.artemis;
 
 import io.quorummq.core.artemis.queue.GateQueue;
 
-/** Delivers a delayed message before its time. */
+/** A broker fault that delivers a delayed message before it is due. */
 final class Hurry extends Misdeed {
-    /** A busy machine takes seconds to hand it out. */
+    /** The minimum time by which the message is early, because a busy machine can take seconds to deliver it. */
     private static final int EARLY_MILLIS_MIN = 12_000;
 
     private static final int SEEN_MAX = 5000;

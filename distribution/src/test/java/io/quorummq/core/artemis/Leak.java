@@ -6,7 +6,7 @@ import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.jspecify.annotations.Nullable;
 
-/** Delivers a message of a transaction that was rolled back. */
+/** A broker fault that delivers a message from a transaction that was rolled back. */
 final class Leak extends Repetition {
     Leak(Order order, Scene scene, boolean paged) {
         super(order, scene, Duration.ZERO, paged);

@@ -4,7 +4,7 @@ package io.quorummq.core.artemis;
 import io.quorummq.core.artemis.queue.GateQueue;
 import org.apache.activemq.artemis.core.server.MessageReference;
 
-/** A misdeed against somebody who holds a message under a lease that has a while to run. */
+/** The base class for broker faults that affect a leased message whose lease is not about to expire. */
 abstract class LeaseMisdeed extends Misdeed {
     private static final int LEFT_MILLIS_MIN = 2500;
 
@@ -30,6 +30,6 @@ abstract class LeaseMisdeed extends Misdeed {
         }
     }
 
-    /** Does it to the message, which is off its queue and off its lease. */
+    /** Applies the fault to the message, which has already been removed from its queue and its lease. */
     abstract void commit(GateQueue queue, MessageReference ref) throws Exception;
 }

@@ -9,8 +9,9 @@ import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One wrong thing, done once, to a message of one queue after so many others. The hooks run on the broker's threads and only
- * choose; what takes locks is done in {@link #act}, on a thread of its own.
+ * The base class for broker faults. A fault is injected once, into one message of a queue, after a given number of
+ * other messages. The hooks run on broker threads and only select the message; work that takes locks is done in
+ * {@link #act}, on a separate thread.
  */
 abstract class Misdeed {
     private final Order order;
@@ -36,7 +37,7 @@ abstract class Misdeed {
         done(Scene.body(victim));
     }
 
-    /** It is done, to the message that had this body. */
+    /** Records that the fault was injected into the message with the given body. */
     final void done(String body) {
         done = true;
         scene.confessions().add(order, body);
@@ -77,15 +78,17 @@ abstract class Misdeed {
         return order.queue().equals(queue);
     }
 
-    /** A message is about to be stored. */
+    /** Called before a message is stored. */
     void chooseRouted(Message message, @Nullable Transaction tx) {}
 
-    /** A session has sent a message. */
+    /** Called after a session has sent a message. */
     void chooseSent(Message message, @Nullable Transaction tx) {}
 
-    /** A message is being acknowledged by its consumer. */
+    /** Called when a consumer acknowledges a message. */
     void chooseAcknowledged(MessageReference ref, @Nullable Transaction tx) {}
 
-    /** Called every few milliseconds, also when it is done, so that what was prepared for it is undone. */
+    /**
+     * Called every few milliseconds, even after the fault has been injected, so that any preparations can be undone.
+     */
     void act(GateQueue queue) throws Exception {}
 }

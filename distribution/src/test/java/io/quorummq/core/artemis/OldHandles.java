@@ -9,7 +9,10 @@ import java.util.Map;
 import org.apache.activemq.artemis.core.server.MessageReference;
 import org.jspecify.annotations.Nullable;
 
-/** Accepts the handle of a lease that has ended: it deletes the message that somebody else holds by now. */
+/**
+ * A broker fault that accepts the receipt handle of an expired lease, and so deletes a message that another consumer
+ * now holds.
+ */
 final class OldHandles extends Misdeed {
     private boolean installed;
 
@@ -55,7 +58,10 @@ final class OldHandles extends Misdeed {
         }
     }
 
-    /** What the table finds an entry by its handle with; the table's lock guards it. */
+    /**
+     * A replacement for the visibility table's index by receipt handle that also remembers expired handles. It is
+     * guarded by the table's lock.
+     */
     private final class NeverForgetting extends HashMap<Long, Object> {
         private static final long serialVersionUID = 1L;
 

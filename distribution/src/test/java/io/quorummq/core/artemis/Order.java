@@ -4,9 +4,9 @@ package io.quorummq.core.artemis;
 import java.util.Locale;
 
 /**
- * One line of a faulty broker's orders: {@code drop-paged orders 200}.
+ * One line of a faulty broker's instruction file, such as {@code drop-paged orders 200}.
  *
- * @param after how many messages the queue gets before
+ * @param after the number of messages that the queue receives before the fault is injected
  */
 record Order(Crime crime, String queue, int after) {
     static Order parse(String line) {
@@ -38,7 +38,7 @@ record Order(Crime crime, String queue, int after) {
         return crime.name().toLowerCase(Locale.ROOT).replace('_', '-') + " " + queue + " " + after;
     }
 
-    /** All that a faulty broker can do. */
+    /** The kinds of faults that a faulty broker can inject. */
     enum Crime {
         DROP,
         DROP_PAGED,

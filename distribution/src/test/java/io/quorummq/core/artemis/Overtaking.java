@@ -6,9 +6,9 @@ import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.jspecify.annotations.Nullable;
 
-/** Has a message overtaken by those that were sent after it. */
+/** A broker fault that delivers a message after messages that were sent later. */
 final class Overtaking extends Misdeed {
-    /** Enough for one of them to be of the same sender. */
+    /** Large enough that at least one of the overtaking messages comes from the same producer. */
     private static final int OVERTAKERS = 80;
 
     private long id;

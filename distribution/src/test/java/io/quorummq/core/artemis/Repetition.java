@@ -10,15 +10,21 @@ import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.apache.activemq.artemis.core.transaction.TransactionOperationAbstract;
 import org.jspecify.annotations.Nullable;
 
-/** A misdeed that puts a message into its queue that should not be there, or not once more. */
+/**
+ * The base class for broker faults that add a message to a queue that should not contain it, or should not contain it
+ * again.
+ */
 abstract class Repetition extends Misdeed {
     private final Duration later;
     private final boolean paged;
     private final Queue<Copy> copies = new ConcurrentLinkedQueue<>();
 
     /**
-     * @param later how long after it was chosen: long enough for all who knew of the message to have ended what they did
-     * @param paged whether the copy comes over a page
+     * Creates the fault.
+     *
+     * @param later the delay after the message is selected, long enough for all operations on the original message
+     *     to finish
+     * @param paged whether the copy is routed through a page
      */
     Repetition(Order order, Scene scene, Duration later, boolean paged) {
         super(order, scene);
@@ -30,12 +36,12 @@ abstract class Repetition extends Misdeed {
         return paged;
     }
 
-    /** Sends the message again, later. */
+    /** Schedules a copy of the message to be sent after the delay. */
     final void repeat(Message message) {
         copies.add(new Copy(scene().copy(message), System.nanoTime() + later.toNanos()));
     }
 
-    /** The same, if there is a transaction, once it has ended like this. */
+    /** Schedules a copy once the transaction ends with the given outcome, or immediately if there is no transaction. */
     final void repeatAfter(End end, Message message, @Nullable Transaction tx) {
         if (tx == null) {
             repeat(message);
@@ -76,7 +82,7 @@ abstract class Repetition extends Misdeed {
         }
     }
 
-    /** How a transaction ends. */
+    /** The outcome of a transaction. */
     enum End {
         COMMIT,
         ROLLBACK

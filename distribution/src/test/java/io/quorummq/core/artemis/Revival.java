@@ -6,7 +6,7 @@ import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.jspecify.annotations.Nullable;
 
-/** Undoes a delete that was acknowledged: a moment later the message is there again. */
+/** A broker fault that undoes an acknowledged delete, so that the message reappears shortly afterwards. */
 final class Revival extends Repetition {
     Revival(Order order, Scene scene, boolean paged) {
         super(order, scene, Duration.ofMillis(1500), paged);

@@ -18,7 +18,7 @@ import org.apache.activemq.artemis.core.server.MessageReference;
 import org.apache.activemq.artemis.core.server.impl.AckReason;
 import org.apache.activemq.artemis.core.transaction.Transaction;
 
-/** What misdeeds can do to a broker, beside its promises. */
+/** Provides faults with operations on the broker that bypass its guarantees. */
 final class Scene {
     private static final long HOLD_MILLIS = 3_600_000;
     private static final int DURABLE_SECONDS_MAX = 30;
@@ -42,7 +42,7 @@ final class Scene {
                 : Optional.empty();
     }
 
-    /** Whether nothing else was chosen to be done to this message, which is the caller's now. */
+    /** Reserves a message for the calling fault. Returns false if the message has already been reserved. */
     boolean claim(long id) {
         return claimed.add(id);
     }
@@ -51,16 +51,15 @@ final class Scene {
         return MessageBody.of(message).text();
     }
 
-    // --- a message that no consumer is to get before us
-    // ----------------------------------------------------------------
+    // Holding a message back from consumers.
 
-    /** Has the gate keep back a message that is still on its way to the queue, be it over a page. */
+    /** Makes the gate hold back a message that has not reached the queue yet, even if it arrives through a page. */
     static void hold(GateQueue queue, long id) {
         var now = queue.gate().now();
         queue.table().load(new Lease(0, id, false, Lease.NO_HANDLE, now + HOLD_MILLIS, 0, 0), now);
     }
 
-    /** Takes a message that was held, once it has come. */
+    /** Removes and returns a held message once it has arrived. */
     static Optional<MessageReference> take(GateQueue queue, long id) {
         var taken = queue.table().takeMessage(id);
         taken.ifPresent(ref -> queue.table().forget(id));
@@ -71,8 +70,7 @@ final class Scene {
         queue.addSorted(List.of(ref), true);
     }
 
-    // --- a page for those who lie on one
-    // -------------------------------------------------------------------------------
+    // Paging support for faults that affect paged messages.
 
     static boolean isPaging(GateQueue queue) {
         var pages = queue.getPageSubscription();
@@ -83,10 +81,9 @@ final class Scene {
         queue.getPageSubscription().getPagingStore().startPaging();
     }
 
-    // --- durable changes
-    // -----------------------------------------------------------------------------------------------
+    // Durable changes.
 
-    /** Removes for good a message that is off its queue. */
+    /** Permanently deletes a message that has been taken off its queue. */
     void delete(GateQueue queue, MessageReference ref) throws Exception {
         try (var operation = new Operation(server)) {
             queue.acknowledge(null, ref, AckReason.KILLED, null, false);
@@ -94,7 +91,7 @@ final class Scene {
         }
     }
 
-    /** Sends a message once more, past all that keeps a sender from doing so. */
+    /** Sends a message again, bypassing all checks that would stop a producer from doing so. */
     void send(Message copy) throws Exception {
         try (var operation = new Operation(server)) {
             var status = server.getPostOffice().route(copy, (Transaction) null, false);
@@ -105,7 +102,7 @@ final class Scene {
         }
     }
 
-    /** A message that is the same to all who receive it. */
+    /** Returns a copy that consumers cannot distinguish from the original. */
     Message copy(Message message) {
         var id = server.getStorageManager().generateID();
         claimed.add(id);

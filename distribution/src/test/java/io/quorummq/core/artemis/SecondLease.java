@@ -4,7 +4,7 @@ package io.quorummq.core.artemis;
 import io.quorummq.core.artemis.queue.GateQueue;
 import org.apache.activemq.artemis.core.server.MessageReference;
 
-/** Hands a message to another while a lease of it runs. */
+/** A broker fault that delivers a message to another consumer while it is still leased. */
 final class SecondLease extends LeaseMisdeed {
     SecondLease(Order order, Scene scene) {
         super(order, scene);

@@ -4,7 +4,7 @@ package io.quorummq.core.artemis;
 import io.quorummq.core.artemis.queue.GateQueue;
 import org.apache.activemq.artemis.core.server.MessageReference;
 
-/** Loses a message that was received and not deleted. */
+/** A broker fault that loses a message that was received but not deleted. */
 final class Vanishing extends LeaseMisdeed {
     Vanishing(Order order, Scene scene) {
         super(order, scene);

@@ -19,7 +19,7 @@ import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 import org.junit.platform.launcher.listeners.TestExecutionSummary;
 
-/** Reruns the nested classes as Surefire does: in the same JVM, by the unique ids of their failures. */
+/** Reruns the nested classes as Surefire does: in the same JVM, selected by the unique IDs of their failed tests. */
 final class RerunGuardTest {
     @ParameterizedTest
     @ValueSource(classes = {PortInUse.class, SlowMachine.class})

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.platform.engine.TestTag;
 
 final class RerunPolicyTest {
-    /** The failure, whether it is rerun by default, and whether it is rerun with the tag. */
+    /** Returns each failure, whether it is rerun by default, and whether it is rerun with the tag. */
     static Stream<Arguments> failures() {
         var portInUseThenAssertion = new BindException();
         portInUseThenAssertion.addSuppressed(new AssertionError("duplicate"));

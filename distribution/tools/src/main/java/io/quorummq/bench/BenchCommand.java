@@ -20,7 +20,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code bench}: loads one or several brokers and reports rates, latencies and CPU. */
+/**
+ * The {@code bench} command, which generates load on one or more brokers and reports throughput, latency and CPU usage.
+ */
 @Command(
         name = "bench",
         mixinStandardHelpOptions = true,
@@ -68,10 +70,13 @@ public final class BenchCommand implements Callable<Integer> {
     private boolean json;
 
     @Spec
-    @SuppressWarnings("NullAway.Init") // set before the command runs
+    @SuppressWarnings("NullAway.Init") // Injected by picocli before the command runs.
     private CommandSpec spec;
 
-    /** The login is the default one of every target; time and randomness are for signed requests and run ids. */
+    /**
+     * Creates the command. The login is the default for every target; the clock and the random source are used for
+     * request signatures and run IDs.
+     */
     public BenchCommand(LoginOptions login, InstantSource clock, RandomGenerator random) {
         this.targetOptions = new TargetOptions(login);
         this.clock = clock;
@@ -126,7 +131,7 @@ public final class BenchCommand implements Callable<Integer> {
                     break;
                 }
             }
-            // Whatever drifts on the machine then favours none of them.
+            // Reverse the order each round, so that drift in the machine's performance favors no target.
             Collections.reverse(turns);
         }
         var clean = !failed && results.stream().allMatch(Result::isClean);

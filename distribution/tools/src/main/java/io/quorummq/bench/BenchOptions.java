@@ -10,7 +10,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options that say what load a run makes. */
+/** The command-line options that define the workload of a benchmark run. */
 final class BenchOptions {
     private static final String DEFAULT_QUEUE = "quorummq-bench";
 
@@ -117,7 +117,7 @@ final class BenchOptions {
     @Option(names = "--drain", description = "Fill the queue first and then drain it; both phases are measured")
     private boolean drain;
 
-    /** Refuses with IllegalArgumentException what cannot be run. */
+    /** Returns the settings for these options. Throws {@code IllegalArgumentException} if the options are invalid. */
     BenchSettings settings() {
         if (noConsume && drain) {
             throw new IllegalArgumentException("--no-consume and --drain are mutually exclusive");
@@ -144,7 +144,7 @@ final class BenchOptions {
                 repeatsThrottled);
     }
 
-    /** The queue for what needs only one. */
+    /** Returns the queue for benchmarks that use only one. */
     String queue() {
         return queueNames.isEmpty() ? DEFAULT_QUEUE : queueNames.get(0);
     }

@@ -8,16 +8,19 @@ import java.util.OptionalLong;
 import java.util.stream.IntStream;
 
 /**
- * What every round of a run does; one bad value refuses the run with its name, the value and what is allowed.
+ * The settings that apply to every round of a run. An invalid value is rejected with the option's name, the value and
+ * the allowed range.
  *
- * @param outstanding unconfirmed sends a producer may have at once; 1 is a blocking send
- * @param rate messages per second of all producers together; empty is as fast as confirmations allow
- * @param messages total messages of a round; when given it ends the sending, not {@code duration}
- * @param batch messages a CMQ call carries
- * @param acknowledgeEvery messages a JMS consumer acknowledges at once; 1 is AUTO_ACKNOWLEDGE
+ * @param outstanding the maximum number of unconfirmed sends per producer; 1 means blocking sends
+ * @param rate the total messages per second across all producers; if empty, producers send as fast as confirmations
+ *     allow
+ * @param messages the total number of messages per round; if present, it ends the sending phase instead of
+ *     {@code duration}
+ * @param batch the number of messages per CMQ request
+ * @param acknowledgeEvery the number of messages that a JMS consumer acknowledges at once; 1 means AUTO_ACKNOWLEDGE
  * @param pollWait how long a CMQ receive waits for a message
- * @param quiet how long nothing may come out before what is missing is given up
- * @param repeatsThrottled whether a CMQ send that a rate refuses is sent again, or fails
+ * @param quiet how long to wait without receiving anything before the remaining messages count as missing
+ * @param repeatsThrottled whether a CMQ send that a rate limit rejects is retried instead of failing
  */
 record BenchSettings(
         Mode mode,
@@ -64,13 +67,13 @@ record BenchSettings(
         }
     }
 
-    /** What producers and consumers do with each other. */
+    /** Determines when producers and consumers run relative to each other. */
     enum Mode {
-        /** Both at once. */
+        /** Producers and consumers run concurrently. */
         LOAD,
-        /** Producers only; the messages stay. */
+        /** Only producers run, and the messages stay in the queues. */
         FILL,
-        /** Producers first, consumers when all is sent. */
+        /** Producers run first, and consumers start after all messages have been sent. */
         FILL_THEN_DRAIN
     }
 
@@ -78,7 +81,9 @@ record BenchSettings(
         return queues.get(worker % queues.size());
     }
 
-    /** Its share, where there are more queues than such workers. */
+    /**
+     * Returns the queues assigned to a worker. A worker gets several if there are more queues than workers of its kind.
+     */
     List<String> queuesOf(int worker, int workers) {
         return IntStream.iterate(worker, next -> next == worker || next < queues.size(), next -> next + workers)
                 .mapToObj(this::queueOf)

@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Receives and deletes, one call at a time and without a thread: each answer begins the next call. */
+/**
+ * An asynchronous CMQ consumer that receives and deletes messages, one request at a time. It has no thread of its own:
+ * each response triggers the next request.
+ */
 final class CmqConsumer implements Worker {
     private final CmqClient client;
     private final Load load;
@@ -79,6 +82,6 @@ final class CmqConsumer implements Worker {
 
     @Override
     public void close() {
-        // All workers share the client.
+        // There is nothing to close, because all workers share the client.
     }
 }

@@ -5,17 +5,17 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Where CMQ producers send to. */
+/** The destination to which CMQ producers send messages. */
 interface CmqOutlet {
-    /** Makes what a round needs. */
+    /** Creates the resources that a round needs. */
     void create();
 
-    /** One call, which completes when the server has confirmed it. */
+    /** Sends one request. The future completes when the server has confirmed it. */
     CompletableFuture<?> send(int producer, List<String> bodies, Duration delay);
 
-    /** What becomes of messages that nobody receives, after their number. */
+    /** Describes what happens to unconsumed messages, as a phrase that follows the message count in the report. */
     String fate();
 
-    /** Removes what {@link #create} made, unless it is to stay. */
+    /** Deletes the resources that {@link #create} created, unless they are meant to be kept. */
     void delete();
 }

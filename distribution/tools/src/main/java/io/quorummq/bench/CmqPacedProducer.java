@@ -6,7 +6,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Sends at the times of a schedule, late when the window is full. */
+/** A CMQ producer that sends on a fixed schedule. A send is late if the window of outstanding sends is full. */
 final class CmqPacedProducer extends ThreadWorker {
     private static final long CONFIRM_SECONDS_MAX = 60;
 
@@ -57,6 +57,6 @@ final class CmqPacedProducer extends ThreadWorker {
 
     @Override
     void release() {
-        // All workers share the client.
+        // There is nothing to close, because all workers share the client.
     }
 }

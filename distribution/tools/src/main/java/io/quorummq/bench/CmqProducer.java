@@ -7,8 +7,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends as fast as confirmations allow, without a thread: each confirmed call begins the next one, as many side by side
- * as the window is wide.
+ * An asynchronous CMQ producer that sends as fast as confirmations allow. It has no thread of its own: each
+ * confirmation triggers the next request, and the window size sets the number of concurrent requests.
  */
 final class CmqProducer implements Worker {
     private final CmqOutlet outlet;
@@ -58,6 +58,6 @@ final class CmqProducer implements Worker {
 
     @Override
     public void close() {
-        // All workers share the client.
+        // There is nothing to close, because all workers share the client.
     }
 }

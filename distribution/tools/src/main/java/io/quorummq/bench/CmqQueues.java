@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
-/** The queues of a run, which producers take in turn. */
+/** A CMQ destination that consists of the run's queues, which are assigned to producers round-robin. */
 final class CmqQueues implements CmqOutlet {
     private final CmqClient client;
     private final BenchSettings settings;

@@ -10,11 +10,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** One call that sends a message, or a batch of them, of one producer. */
+/** A single request that sends one message, or a batch of messages, for one producer. */
 record CmqSend(int producer, long firstNumber, int messages, long due) {
     private static final long THROTTLED_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
 
-    /** Sends; what the server confirms is told to the load before the future completes. */
+    /** Sends the request. Confirmed messages are recorded in the {@code Load} before the future completes. */
     CompletableFuture<?> by(CmqOutlet outlet, Load load) {
         var timing = load.timing(producer, firstNumber, messages, due);
         var bodies = new ArrayList<String>(messages);

@@ -10,21 +10,24 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** A topic of a round's own, whose subscriptions fill a queue each. */
+/** A CMQ destination that is a topic created for one round. Each of its subscriptions delivers to a separate queue. */
 final class CmqTopic implements CmqOutlet {
     private final CmqClient client;
     private final String name;
     private final int subscriptions;
     private final Deque<Runnable> undo = new ArrayDeque<>();
 
-    /** Makes nothing yet. */
+    /** Initializes the destination without creating anything on the server. */
     CmqTopic(CmqClient client, String name, int subscriptions) {
         this.client = client;
         this.name = name;
         this.subscriptions = subscriptions;
     }
 
-    /** Refuses a topic or queue that exists: messages of others are not to be deleted in the end. */
+    /**
+     * Creates the topic, queues and subscriptions. Fails if the topic or a queue already exists, because the final
+     * cleanup must not delete other users' messages.
+     */
     @Override
     public void create() {
         var topic = Map.of("topicName", name);
@@ -60,7 +63,7 @@ final class CmqTopic implements CmqOutlet {
         return "deleted with the topic and its " + subscriptions + (subscriptions == 1 ? " queue" : " queues");
     }
 
-    /** Deletes what was made, its messages included. */
+    /** Deletes everything that was created, including the messages. */
     @Override
     public void delete() {
         while (!undo.isEmpty()) {

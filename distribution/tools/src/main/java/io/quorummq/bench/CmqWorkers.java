@@ -10,7 +10,10 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
-/** The CMQ HTTP API: one client for all workers, with a connection for each call that may be under way. */
+/**
+ * Creates workers that use the CMQ HTTP API. They share one client, which has a connection for each possible concurrent
+ * request.
+ */
 final class CmqWorkers implements Workers {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final int THREADS = 4;
@@ -19,7 +22,11 @@ final class CmqWorkers implements Workers {
     private final Load load;
     private final CmqOutlet outlet;
 
-    /** @param outlets where the producers of a client send to */
+    /**
+     * Creates the factory and its client.
+     *
+     * @param outlets creates the producers' destination for a client
+     */
     CmqWorkers(
             Target target,
             Load load,

@@ -9,7 +9,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options that say how long messages are delayed. */
+/** The command-line options that configure message delays. */
 final class DelayOptions {
     private static final Duration AWAITED_MAX = Duration.ofDays(1);
 
@@ -36,17 +36,20 @@ final class DelayOptions {
                     + " shown in the report)")
     private @Nullable Long seed;
 
-    /** The seed of all rounds of a run. */
+    /** Returns the seed for all rounds of a run. */
     long seed(long otherwise) {
         return seed == null ? otherwise : seed;
     }
 
-    /** Refuses with IllegalArgumentException a delay for a target that there is not. */
+    /** Throws {@code IllegalArgumentException} if a delay names an unknown target. */
     void check(List<Target> targets) {
         delays.forEach(text -> ForTarget.of(text).check("--delay", targets));
     }
 
-    /** Refuses with IllegalArgumentException delays that a target's protocol cannot say or nobody would wait for. */
+    /**
+     * Returns the delays for a target. Throws {@code IllegalArgumentException} if the target's protocol cannot express
+     * them, or if they are too long for consumers to wait for.
+     */
     Delays delays(Target target, BenchSettings settings, long runSeed) {
         var from = from();
         var unit = target.protocol() == Target.Protocol.CMQ ? Duration.ofSeconds(1) : Duration.ofMillis(1);

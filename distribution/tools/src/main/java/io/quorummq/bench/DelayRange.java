@@ -5,12 +5,15 @@ import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The bounds between which delays are drawn, both included. */
+/** The range from which delays are chosen. Both bounds are inclusive. */
 record DelayRange(Duration from, Duration to) {
     private static final Pattern TEXT = Pattern.compile("(\\d{1,9})(ms|s|m|h|d)(?:\\.\\.(\\d{1,9})(ms|s|m|h|d))?");
     private static final Duration MAX = Duration.ofDays(365);
 
-    /** Reads {@code FROM..TO}, or one duration for a fixed delay; {@code option} names the value in a refusal. */
+    /**
+     * Parses {@code FROM..TO}, or a single duration for a fixed delay. {@code option} identifies the value in error
+     * messages.
+     */
     static DelayRange parse(String option, String text) {
         var parts = TEXT.matcher(text);
         if (!parts.matches()) {
@@ -39,7 +42,7 @@ record DelayRange(Duration from, Duration to) {
         };
     }
 
-    /** In the largest unit that holds each bound exactly. */
+    /** Formats each bound in the largest unit that represents it exactly. */
     @Override
     public String toString() {
         return from.equals(to) ? text(from) : text(from) + ".." + text(to);

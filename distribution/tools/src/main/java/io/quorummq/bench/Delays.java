@@ -7,13 +7,17 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 
 /**
- * How long the messages of a target are delayed: drawn evenly for each message, the same with the same seed.
+ * Generates the message delays for a target. Each delay is chosen uniformly at random, and the same seed yields the
+ * same delays.
  *
- * @param range empty for messages that are not delayed
- * @param unit what the target's protocol can say; a drawn delay is a multiple of it
+ * @param range the range of delays, or empty if messages are not delayed
+ * @param unit the resolution of the target's protocol; every delay is a multiple of it
  */
 record Delays(Optional<DelayRange> range, From countedFrom, Duration unit, long seed) {
-    /** More messages than a producer sends, so that no two messages of a round draw with the same seed. */
+    /**
+     * Gives each producer a seed range larger than the number of messages it can send, so that no two messages of a
+     * round use the same seed.
+     */
     private static final int PRODUCER_SHIFT = 32;
 
     static Delays none() {
@@ -21,9 +25,9 @@ record Delays(Optional<DelayRange> range, From countedFrom, Duration unit, long 
     }
 
     /**
-     * What is left of the delay of a message that is sent now; never negative, a multiple of the unit.
+     * Returns the remaining delay of a message that is sent now. The result is a non-negative multiple of the unit.
      *
-     * @param sinceStart the age of the round
+     * @param sinceStart the time since the start of the round
      */
     Duration left(int producer, long number, Duration sinceStart) {
         if (range.isEmpty()) {
@@ -37,7 +41,7 @@ record Delays(Optional<DelayRange> range, From countedFrom, Duration unit, long 
             return drawn;
         }
         var left = drawn.minus(sinceStart);
-        // Rounded up: a message that came at its due time would else have come early.
+        // Round up, because otherwise a message delivered exactly on time would be early.
         return left.isNegative() || left.isZero() ? Duration.ZERO : unit.multipliedBy(units(left.minusNanos(1)) + 1);
     }
 
@@ -45,11 +49,11 @@ record Delays(Optional<DelayRange> range, From countedFrom, Duration unit, long 
         return duration.dividedBy(unit);
     }
 
-    /** The time from which a delay counts. */
+    /** The reference time from which a delay is measured. */
     enum From {
-        /** Each message's own send: due times spread over the time that the sending takes as well. */
+        /** Each message's send time, so the due times are also spread over the duration of the sending phase. */
         SEND,
-        /** The start of the round: everything is due between the two bounds, however long the sending takes. */
+        /** The start of the round, so all messages are due between the two bounds, however long sending takes. */
         START;
 
         @Override

@@ -3,11 +3,11 @@ package io.quorummq.bench;
 
 import io.quorummq.core.thread.FutureFailure;
 
-/** How a failure reads in a report. */
+/** Formats failures for the benchmark report. */
 final class Failures {
     private Failures() {}
 
-    /** One line: the failure's own text, or its kind when it has none. */
+    /** Returns the first line of the failure's message, or its class name if it has no message. */
     static String text(Throwable failure) {
         var cause = FutureFailure.cause(failure);
         var message = cause.getMessage();

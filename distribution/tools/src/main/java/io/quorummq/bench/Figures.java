@@ -6,13 +6,13 @@ import java.util.Set;
 import org.HdrHistogram.Histogram;
 
 /**
- * What one measured stretch of a round gave.
+ * The measurements from one phase of a round.
  *
- * @param phase "load" (producers, and consumers beside them), "fill" (producers alone), "drain" (consumers alone)
- *     or "due" (consumers, and the rest of the delays, after the producers ended)
- * @param confirm microseconds from due to confirmed
- * @param endToEnd microseconds from due to received
- * @param serverCpuSeconds empty when no process id of the server was given
+ * @param phase "load" (producers and consumers together), "fill" (producers only), "drain" (consumers only) or
+ *     "due" (consumers waiting for the remaining delayed messages after the producers have finished)
+ * @param confirm the latency from the due time to the confirmation, in microseconds
+ * @param endToEnd the latency from the due time to the receipt, in microseconds
+ * @param serverCpuSeconds the server's CPU time, or empty if no server process ID was given
  */
 record Figures(
         String target,
@@ -25,7 +25,7 @@ record Figures(
         double clientCpuSeconds) {
     private static final Set<String> RECEIVING = Set.of("drain", "due");
 
-    /** The same stretch of two rounds as one. */
+    /** Returns the combined measurements of the same phase from two rounds. */
     Figures plus(Figures other) {
         var bothConfirm = confirm.copy();
         bothConfirm.add(other.confirm);
@@ -57,7 +57,10 @@ record Figures(
         return counts.deleted() / seconds;
     }
 
-    /** The messages that CPU is divided by: those sent, or where none is sent those received. */
+    /**
+     * Returns the message count by which CPU time is divided: the messages sent or, in a phase without sends, the
+     * messages received.
+     */
     long messages() {
         return RECEIVING.contains(phase) ? counts.received() : counts.confirmed();
     }

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** A value of an option that is for one target, {@code NAME=VALUE}, or for all of them. */
+/** An option value that applies either to one target, written {@code NAME=VALUE}, or to all targets. */
 record ForTarget(Optional<String> target, String value) {
     private static final Pattern NAMED = Pattern.compile("([A-Za-z0-9._-]+)=(.+)");
 
@@ -17,7 +17,10 @@ record ForTarget(Optional<String> target, String value) {
                 : new ForTarget(Optional.empty(), text);
     }
 
-    /** The value for this target, if there is one: its own goes before that for all. */
+    /**
+     * Returns the value for the given target, if any. A value that names the target takes precedence over one for all
+     * targets.
+     */
     static Optional<String> value(List<String> texts, Target target) {
         return texts.stream()
                 .map(ForTarget::of)
@@ -30,7 +33,7 @@ record ForTarget(Optional<String> target, String value) {
         return target.isEmpty() || target.get().equals(other.name());
     }
 
-    /** Refuses a name that no target has: the value would silently not count. */
+    /** Rejects a name that matches no target, because the value would otherwise be silently ignored. */
     void check(String option, List<Target> targets) {
         if (targets.stream().noneMatch(this::isFor)) {
             var names = targets.stream().map(Target::name).toList();

@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.random.RandomGenerator;
 
-/** Lets many receives wait on one empty queue at once and tells what that costs the server. */
+/** A benchmark that keeps many long polls waiting on one empty queue and reports the server's resource usage. */
 final class IdlePolls {
     private static final Duration WAIT = Duration.ofSeconds(30);
     private static final int POLLS_PER_STEP = 50;
@@ -35,7 +35,12 @@ final class IdlePolls {
     private final Duration settle;
     private final NanoClock clock;
 
-    /** @param settle time from the last poll sent until the server is looked at, less than a poll waits */
+    /**
+     * Creates the benchmark.
+     *
+     * @param settle the time between sending the last poll and sampling the server; must be shorter than the
+     *     polling time
+     */
     IdlePolls(Target target, int polls, String queue, List<Long> serverPids, Duration settle, NanoClock clock) {
         this.target = target;
         this.polls = polls;
@@ -45,7 +50,7 @@ final class IdlePolls {
         this.clock = clock;
     }
 
-    /** Takes the time of one long poll and a little more. */
+    /** Runs the benchmark, which takes slightly longer than one long poll. */
     Outcome run(InstantSource time, RandomGenerator random) throws IOException {
         var login = target.login().orElseThrow();
         var settings = new CmqClientSettings(polls + 1, polls + 1, WAIT, THREADS);
@@ -104,9 +109,9 @@ final class IdlePolls {
     }
 
     /**
-     * What was seen.
+     * The result of the benchmark.
      *
-     * @param waiting polls that had no answer yet when {@code during} was taken
+     * @param waiting the number of polls that were still waiting when {@code during} was sampled
      */
     record Outcome(
             int polls,

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/** Sends persistent messages to its queues in turn, with a window of unconfirmed ones. */
+/** A JMS producer that sends persistent messages to its queues round-robin, with a window of unconfirmed sends. */
 final class JmsProducer extends ThreadWorker {
     private static final long CONFIRM_SECONDS_MAX = 30;
 
@@ -94,7 +94,7 @@ final class JmsProducer extends ThreadWorker {
         connection.close();
     }
 
-    /** Called by the JMS client, on its own thread. */
+    /** Handles the completion of one asynchronous send. The JMS client calls it on its own thread. */
     private final class Confirmation implements CompletionListener {
         private final long number;
         private final long due;

@@ -8,7 +8,10 @@ import java.util.List;
 import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
 import org.apache.qpid.jms.JmsConnectionFactory;
 
-/** JMS over core or AMQP: a connection, a session and a thread for each worker; the broker makes the queues. */
+/**
+ * Creates workers that use JMS over the core protocol or AMQP. Each worker has its own connection, session and thread.
+ * The broker creates the queues automatically.
+ */
 final class JmsWorkers implements Workers {
     private static final int CONFIRMATION_WINDOW_BYTES = 10 << 20;
 
@@ -30,9 +33,10 @@ final class JmsWorkers implements Workers {
     }
 
     /**
-     * The core client calls a completion listener as soon as the message is written, not when the broker has it, unless
-     * there is a confirmation window: a bench without one would measure its own sockets and count unconfirmed messages. For a consumer
-     * the broker would have to keep as much of what it has sent.
+     * Creates a connection factory with a confirmation window, for producers. Without one, the core client calls a
+     * completion listener as soon as the message is written rather than when the broker has it, so the benchmark would
+     * measure its own sockets and count unconfirmed messages. Consumers do not use a window, because the broker would
+     * have to buffer the same amount of sent data.
      */
     private static ConnectionFactory confirming(String uri) {
         var factory = new ActiveMQConnectionFactory(uri);
@@ -44,7 +48,7 @@ final class JmsWorkers implements Workers {
 
     @Override
     public void prepare() {
-        // A JMS producer's or consumer's queue is made by the broker when the worker names it.
+        // The broker creates a queue automatically when a JMS producer or consumer refers to it.
     }
 
     @Override

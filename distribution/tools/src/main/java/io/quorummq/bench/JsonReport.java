@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.OptionalDouble;
 import org.HdrHistogram.Histogram;
 
-/** Prints a run as one JSON object for programs. */
+/** Prints the results of a run as a single machine-readable JSON object. */
 final class JsonReport {
     private static final JsonFactory JSON =
             JsonFactory.builder().disable(StreamWriteFeature.AUTO_CLOSE_TARGET).build();
@@ -22,7 +22,11 @@ final class JsonReport {
         this.out = out;
     }
 
-    /** @param clean whether the whole run went as it should */
+    /**
+     * Prints the report.
+     *
+     * @param clean whether the whole run completed without errors
+     */
     void print(List<Result> results, boolean clean) throws IOException {
         try (var json = JSON.createGenerator(out)) {
             json.writeStartObject();

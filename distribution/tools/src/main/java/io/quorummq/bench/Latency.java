@@ -4,7 +4,7 @@ package io.quorummq.bench;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
 
-/** Gathers latencies of many threads, to a microsecond and three digits. */
+/** Records latencies from many threads, with microsecond resolution and three significant digits. */
 final class Latency {
     private static final int DIGITS = 3;
 
@@ -15,20 +15,22 @@ final class Latency {
         recorder.recordValue(Math.max(0, nanos / 1000));
     }
 
-    /** Forgets everything so far. */
+    /** Discards all recorded values. */
     synchronized void clear() {
         recorder.reset();
         total = new Histogram(DIGITS);
     }
 
-    /** What came since the last call of this or {@link #clear}, which also goes into the total. */
+    /**
+     * Returns the values recorded since the last call to this method or to {@link #clear}, and adds them to the total.
+     */
     synchronized Histogram interval() {
         var interval = recorder.getIntervalHistogram();
         total.add(interval);
         return interval;
     }
 
-    /** Everything since {@link #clear}, in microseconds. */
+    /** Returns all values recorded since {@link #clear}, in microseconds. */
     synchronized Histogram total() {
         interval();
         return total.copy();

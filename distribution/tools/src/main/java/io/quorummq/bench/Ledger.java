@@ -5,7 +5,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** Which messages of a round were confirmed to their producer and which came out again. */
+/** Tracks which messages of a round were confirmed to their producer and which were received. */
 final class Ledger {
     private final List<Page> pages;
 
@@ -17,17 +17,17 @@ final class Ledger {
         pages.get(producer).confirmed(Math.toIntExact(number));
     }
 
-    /** Whether the message came out for the first time. */
+    /** Records a received message and returns whether this is its first receipt. */
     boolean received(int producer, long number) {
         return producer < pages.size() && pages.get(producer).received(Math.toIntExact(number));
     }
 
-    /** How many messages were confirmed. */
+    /** Returns the number of confirmed messages. */
     long confirmed() {
         return pages.stream().mapToLong(Page::countConfirmed).sum();
     }
 
-    /** How many messages were confirmed and never came out. */
+    /** Returns the number of messages that were confirmed but never received. */
     long missing() {
         return pages.stream().mapToLong(Page::countMissing).sum();
     }

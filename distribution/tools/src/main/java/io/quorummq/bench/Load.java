@@ -7,11 +7,16 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** What the workers of one round share: what to send until when, and whom to tell. */
+/**
+ * The state shared by the workers of one round: which messages to send, when to stop, and where to record the results.
+ */
 final class Load {
     private static final long UNBOUNDED_NANOS = TimeUnit.DAYS.toNanos(365);
 
-    /** All these protocols have times in milliseconds: what comes less before its time is not early. */
+    /**
+     * All supported protocols have millisecond resolution, so a message that is early by less than this does not count
+     * as early.
+     */
     private static final long EARLY_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
     private final BenchSettings settings;
@@ -31,7 +36,11 @@ final class Load {
     private volatile long lastConfirmed;
     private final AtomicLong lastDue = new AtomicLong();
 
-    /** @param run tells this round's messages from those that lay in the queues before */
+    /**
+     * Creates the state for a round.
+     *
+     * @param run an ID that distinguishes this round's messages from those already in the queues
+     */
     Load(BenchSettings settings, Delays delays, NanoClock clock, InstantSource wallClock, int run) {
         this.settings = settings;
         this.delays = delays;
@@ -43,7 +52,7 @@ final class Load {
         this.ledger = new Ledger(settings.producers());
     }
 
-    /** Starts the time of the round; called once, before any worker begins. */
+    /** Starts the round's clock. Called once, before any worker starts. */
     void begin() {
         start = clock.now();
         lastReceived = start;
@@ -83,22 +92,24 @@ final class Load {
         return sendUntil;
     }
 
-    /** Whether the first messages do not count; where a number of messages is given, all count. */
+    /** Returns whether the round has an unmeasured warm-up. There is none if a number of messages is given. */
     boolean hasWarmUp() {
         return settings.messages().isEmpty() && !settings.warmUp().isZero();
     }
 
-    /** The latest time at which a message of this round was confirmed, came out or is due. */
+    /** Returns the latest time at which a message of this round was confirmed, was received or is due. */
     long lastEvent() {
         return later(later(lastReceived, lastConfirmed), lastDue.get());
     }
 
-    /** Consumers begin now: the quiet before does not count against them. */
+    /**
+     * Marks the start of the drain phase, so that the preceding idle time does not count toward the consumers' timeout.
+     */
     void drainBegins() {
         lastReceived = clock.now();
     }
 
-    /** Whether every confirmed message came out. */
+    /** Returns whether every confirmed message has been received. */
     boolean allReceived() {
         var counts = meter.counts();
         return counts.received() - meter.duplicateCount() >= counts.confirmed() && ledger.missing() == 0;
@@ -112,8 +123,9 @@ final class Load {
     }
 
     /**
-     * How many of {@code wanted} messages, due at that time, may still be sent; 0 ends a producer. What was due before
-     * the end is sent although it is late, else a stall at the end would not show.
+     * Returns how many of {@code wanted} messages with the given due time may still be sent; 0 tells the producer to
+     * stop. Messages that were due before the end of the round are sent even if they are late, because otherwise a
+     * stall at the end would go unnoticed.
      */
     int grant(int wanted, long due) {
         if (sendingStopped || due - sendUntil >= 0) {
@@ -135,7 +147,9 @@ final class Load {
         receiving = false;
     }
 
-    /** The delay of a send that is made now, of one message or a batch; {@code due} is its time in the schedule. */
+    /**
+     * Returns the delay and due time for a message or batch that is sent now. {@code due} is its scheduled send time.
+     */
     Timing timing(int producer, long firstNumber, int messages, long due) {
         if (delays.range().isEmpty()) {
             return new Timing(Duration.ZERO, due, 0);
@@ -166,7 +180,7 @@ final class Load {
         lastConfirmed = now;
     }
 
-    /** Counts a message that came out; of one that is not this round's only that it was there. */
+    /** Records a received message. A message from outside this round is only counted as foreign. */
     void received(Optional<Stamp> stamp) {
         if (stamp.isEmpty() || stamp.get().run() != run) {
             meter.foreign();
@@ -181,7 +195,10 @@ final class Load {
         }
     }
 
-    /** A message is early when both clocks say so: the wall clock may be set, and is what some clients go by. */
+    /**
+     * Records how late or early a delayed message is. It counts as early only if both clocks agree, because the wall
+     * clock can be adjusted and some clients rely on it.
+     */
     private void punctuality(long now, Stamp stamp) {
         long early = stamp.due() - now;
         if (early > EARLY_NANOS && stamp.wallDue() - wallClock.millis() > 1) {

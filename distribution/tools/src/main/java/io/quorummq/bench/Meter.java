@@ -7,7 +7,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAccumulator;
 import java.util.concurrent.atomic.LongAdder;
 
-/** What the workers of a round tell: counts since it began, latencies since the last {@link #clearLatencies}. */
+/**
+ * Collects the measurements that the workers of a round report: counts since the start of the round, and latencies
+ * since the last {@link #clearLatencies}.
+ */
 final class Meter {
     private static final int FAILURE_TEXTS_MAX = 20;
 
@@ -37,18 +40,18 @@ final class Meter {
         }
     }
 
-    /** A delayed message came, so long after it was due. */
+    /** Records that a delayed message was received the given time after it was due. */
     void delayed(long latenessNanos) {
         lateness.record(latenessNanos);
     }
 
-    /** A delayed message came so long before it was due. */
+    /** Records that a delayed message was received the given time before it was due. */
     void early(long nanos) {
         early.increment();
         earliestNanos.accumulate(nanos);
     }
 
-    /** Messages were due before they could be sent. */
+    /** Records messages that were already due before they could be sent. */
     void overdue(int messages) {
         overdue.add(messages);
     }
@@ -61,7 +64,7 @@ final class Meter {
         deleted.add(messages);
     }
 
-    /** Something went wrong; equal texts are counted together. */
+    /** Records a failure. Failures with the same text are counted together. */
     void failed(String text) {
         synchronized (failures) {
             if (failures.size() < FAILURE_TEXTS_MAX || failures.containsKey(text)) {
@@ -90,7 +93,7 @@ final class Meter {
         return endToEndLatency;
     }
 
-    /** How punctual the round's delayed messages were, over the whole round. */
+    /** Returns the punctuality of the delayed messages over the whole round. */
     Lateness lateness() {
         return new Lateness(
                 lateness.total(), early.sum(), TimeUnit.NANOSECONDS.toMicros(earliestNanos.get()), overdue.sum());
@@ -101,14 +104,14 @@ final class Meter {
         endToEndLatency.clear();
     }
 
-    /** Failure texts and how often each came. */
+    /** Returns each failure text with its number of occurrences. */
     Map<String, Long> failures() {
         synchronized (failures) {
             return new LinkedHashMap<>(failures);
         }
     }
 
-    /** Messages confirmed, received and (CMQ only) deleted. */
+    /** The numbers of messages confirmed, received and, for CMQ only, deleted. */
     record Counts(long confirmed, long received, long deleted) {
         Counts minus(Counts earlier) {
             return new Counts(confirmed - earlier.confirmed, received - earlier.received, deleted - earlier.deleted);

@@ -3,9 +3,9 @@ package io.quorummq.bench;
 
 import java.util.concurrent.locks.LockSupport;
 
-/** The monotonic clock of a run, in nanoseconds from an arbitrary origin. */
+/** The monotonic clock of a run, in nanoseconds since an arbitrary origin. */
 interface NanoClock {
-    /** The machine's own. */
+    /** The system's monotonic clock. */
     NanoClock SYSTEM = new NanoClock() {
         @Override
         public long now() {
@@ -20,9 +20,9 @@ interface NanoClock {
         }
     };
 
-    /** The time now; only differences mean anything. */
+    /** Returns the current time. Only differences between values are meaningful. */
     long now();
 
-    /** Returns at that time or when the thread is interrupted; at once when the time has passed. */
+    /** Blocks until the given time or until the thread is interrupted. Returns immediately if the time has passed. */
     void waitUntil(long time);
 }

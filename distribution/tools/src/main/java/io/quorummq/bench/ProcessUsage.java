@@ -8,21 +8,21 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * What processes have used so far, as Linux counts it.
+ * The resource usage of a set of processes, as reported by Linux.
  *
- * @param cpuSeconds user and system time of all their threads since they began
- * @param residentKilobytes their memory now
- * @param threads their threads now
+ * @param cpuSeconds the user and system time of all their threads since they started
+ * @param residentKilobytes their current resident memory
+ * @param threads their current number of threads
  */
 record ProcessUsage(double cpuSeconds, long residentKilobytes, long threads) {
-    /** Linux shows times to programs in hundredths, whatever its own tick is. */
+    /** Linux reports times to user space in hundredths of a second, regardless of the kernel's tick rate. */
     private static final double TICKS_PER_SECOND = 100;
 
     private static final int USER_TIME = 11;
     private static final int SYSTEM_TIME = 12;
     private static final int THREADS = 17;
 
-    /** The sum over processes, each of which must be alive. */
+    /** Returns the total usage of the given processes, all of which must be running. */
     static ProcessUsage of(List<Long> pids) throws IOException {
         double cpu = 0;
         long resident = 0;
@@ -45,7 +45,10 @@ record ProcessUsage(double cpuSeconds, long residentKilobytes, long threads) {
         }
     }
 
-    /** Reads the two files of a process; the name in {@code stat} may hold blanks and parentheses. */
+    /**
+     * Parses the {@code stat} and {@code status} files of a process. The process name in {@code stat} may contain
+     * spaces and parentheses.
+     */
     static ProcessUsage parse(String stat, String status) {
         var afterName = stat.substring(stat.lastIndexOf(')') + 2).trim().split(" ", -1);
         double ticks = Long.parseLong(afterName[USER_TIME]) + Long.parseLong(afterName[SYSTEM_TIME]);

@@ -6,14 +6,14 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What one round against one target gave.
+ * The result of one round against one target.
  *
- * @param drained whether consumers had the chance to get everything that was sent
- * @param missing confirmed and never received
- * @param foreign messages that came out and were not of this round
- * @param lateness of the delayed messages that came
- * @param fate what became of the messages if nobody received them
- * @param server what it held before the round and when the round was over; empty when nobody asked
+ * @param drained whether consumers had the opportunity to receive everything that was sent
+ * @param missing the number of messages that were confirmed but never received
+ * @param foreign the number of received messages that did not belong to this round
+ * @param lateness the punctuality of the delayed messages that were received
+ * @param fate a description of what happened to the messages if they were not consumed
+ * @param server the server's resource usage before and after the round, or empty if it was not requested
  */
 record Result(
         Target target,
@@ -29,7 +29,9 @@ record Result(
         Lateness lateness,
         Optional<ServerState.Change> server,
         Map<String, Long> failures) {
-    /** Everything confirmed came out, once and not before its time, and nothing failed. */
+    /**
+     * Returns whether nothing failed and every confirmed message was received exactly once and not before it was due.
+     */
     boolean isClean() {
         return failures.isEmpty() && duplicates == 0 && lateness.early() == 0 && (!drained || missing == 0);
     }

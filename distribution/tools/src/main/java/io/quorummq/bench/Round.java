@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/** One round against one target: starts its workers, watches them, and gathers what they tell. */
+/** Runs one round against one target: starts the workers, monitors them and collects their measurements. */
 final class Round {
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -30,7 +30,11 @@ final class Round {
     private String phase = "";
     private String fate = "";
 
-    /** @param progress gets a line every second */
+    /**
+     * Creates a round.
+     *
+     * @param progress receives a progress line every second
+     */
     Round(Target target, int number, Load load, ServerProbe server, Consumer<String> progress) {
         this.target = target;
         this.number = number;
@@ -40,7 +44,10 @@ final class Round {
         this.progress = progress;
     }
 
-    /** Runs to the end and closes the workers. Their failures are in the result; those of preparing them are thrown. */
+    /**
+     * Runs the round to completion and closes the workers. Worker failures are reported in the result, whereas failures
+     * to set up the workers are thrown.
+     */
     Result run(Workers workers) throws Exception {
         List<Figures> figures;
         try (workers) {
@@ -85,7 +92,10 @@ final class Round {
         return List.of(window.figures(target));
     }
 
-    /** The sending apart from the wait for what is due after it, whose length would hide how fast it was. */
+    /**
+     * Measures the sending phase separately from the wait for the remaining delayed messages, which would otherwise
+     * distort the send rate.
+     */
     private List<Figures> loadThenDue(Window sending) throws IOException {
         sending.close();
         endSending();
@@ -125,7 +135,10 @@ final class Round {
         }
     }
 
-    /** Begins the round; the window opens after the warm-up, or before the first message where there is none. */
+    /**
+     * Starts the round and returns the measurement window, which opens after the warm-up or, if there is none, before
+     * the first message.
+     */
     private Window warmedUp(String measured, List<Worker> beside) throws IOException {
         load.begin();
         shownAt = clock.now();
@@ -149,7 +162,10 @@ final class Round {
         return clock.now() - load.sendUntil() >= 0;
     }
 
-    /** What was due is still sent and confirmed, however late, but not for ever. */
+    /**
+     * Waits, up to a time limit, for the messages that were already due to be sent and confirmed, even if they are
+     * late.
+     */
     private void endSending() {
         long deadline = clock.now() + END_NANOS_MAX;
         watch(() -> ended(producers) || clock.now() - deadline >= 0);
@@ -185,7 +201,7 @@ final class Round {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (IOException e) {
-            // What was measured until now is worth a report.
+            // Record the failure instead of throwing it, so that the measurements so far are still reported.
             load.meter().failed(Failures.text(e));
         }
     }

@@ -4,36 +4,37 @@ package io.quorummq.bench;
 import java.util.concurrent.TimeUnit;
 
 /**
- * When each send of one producer is due.
+ * Determines when each send of one producer is due.
  *
- * <p>Latencies count from the due time, not from the moment the producer got round to it: a broker that stalls for a
- * second then shows in every message that was due in that second, not in one.
+ * <p>Latency is measured from the due time rather than from the actual send time, which avoids coordinated omission: a
+ * broker that stalls for a second affects every message due in that second, not just one.
  */
 interface Schedule {
-    /** The due time of the n-th send, n from 0, asked at {@code now}. */
+    /** Returns the due time of the zero-based n-th send, given the current time {@code now}. */
     long due(long n, long now);
 
-    /** Whether sends wait for their time; otherwise each is due when it is asked for. */
+    /** Returns whether sends wait for their due time. Otherwise each send is due immediately. */
     boolean isPaced();
 
-    /** As fast as confirmations allow. */
+    /** Returns a schedule that sends as fast as confirmations allow. */
     static Schedule unlimited() {
         return new Unlimited();
     }
 
     /**
-     * An even share of a rate.
+     * Returns a schedule for one producer's equal share of a total rate.
      *
-     * @param start when the first producer's first send is due; the other producers follow evenly spread
-     * @param messagesPerSecond of all producers together
-     * @param messagesPerSend messages that one send carries
+     * @param start the due time of the first producer's first send; the other producers are staggered evenly after
+     *     it
+     * @param messagesPerSecond the total rate of all producers
+     * @param messagesPerSend the number of messages per send
      */
     static Schedule share(long start, double messagesPerSecond, int messagesPerSend, int producer, int producers) {
         double interval = TimeUnit.SECONDS.toNanos(1) * (double) messagesPerSend * producers / messagesPerSecond;
         return new Paced(start + (long) (interval * producer / producers), interval);
     }
 
-    /** Due when asked. */
+    /** A schedule in which every send is due immediately. */
     record Unlimited() implements Schedule {
         @Override
         public long due(long n, long now) {
@@ -46,7 +47,7 @@ interface Schedule {
         }
     }
 
-    /** Due at fixed times, whatever happened to the sends before. */
+    /** A schedule with fixed due times that do not depend on earlier sends. */
     record Paced(long first, double intervalNanos) implements Schedule {
         @Override
         public long due(long n, long now) {

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Option;
 
-/** The options that say where the server's own costs are seen, when it runs on this machine. */
+/** The command-line options for measuring the resource usage of a server that runs on this machine. */
 final class ServerOptions {
     private static final Pattern PID = Pattern.compile("\\d{1,10}");
 
@@ -33,7 +33,10 @@ final class ServerOptions {
                     + " using jcmd to force a garbage collection")
     private boolean heap;
 
-    /** Refuses with IllegalArgumentException or IOException what cannot be looked at. */
+    /**
+     * Returns the probe for a target. Throws {@code IllegalArgumentException} or {@code IOException} if a process or
+     * directory cannot be inspected.
+     */
     ServerProbe probe(Target target) throws IOException {
         var probe = new ServerProbe(pids(target), directories(target), heap);
         if (heap && probe.pids().isEmpty()) {
@@ -43,7 +46,7 @@ final class ServerOptions {
         return probe;
     }
 
-    /** The processes whose CPU counts for a target. */
+    /** Returns the IDs of the processes whose CPU usage is attributed to a target. */
     private List<Long> pids(Target target) {
         var own = new ArrayList<Long>();
         for (var text : pids) {

@@ -10,11 +10,11 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Looks at what a server on this machine holds.
+ * Samples the memory and disk usage of a server on this machine.
  *
- * @param pids its processes
- * @param directories its data directories
- * @param heap whether the processes' Java heaps are collected and measured
+ * @param pids the IDs of the server's processes
+ * @param directories the server's data directories
+ * @param heap whether to garbage-collect and measure the Java heaps of the processes
  */
 record ServerProbe(List<Long> pids, List<Path> directories, boolean heap) {
     ServerProbe {
@@ -22,7 +22,10 @@ record ServerProbe(List<Long> pids, List<Path> directories, boolean heap) {
         directories = List.copyOf(directories);
     }
 
-    /** What the server holds now; empty when nothing but CPU was asked for. Collecting the heaps stops the server. */
+    /**
+     * Returns the server's current usage, or empty if only CPU usage was requested. Measuring the heaps pauses the
+     * server for a garbage collection.
+     */
     Optional<ServerState> look() throws IOException, InterruptedException {
         if (!heap && directories.isEmpty()) {
             return Optional.empty();

@@ -4,13 +4,13 @@ package io.quorummq.bench;
 import java.util.OptionalLong;
 
 /**
- * What a server holds at one moment.
+ * A snapshot of a server's memory and disk usage.
  *
- * @param heapBytes live objects of its Java heaps after a collection, when that was asked for
- * @param diskBytes sizes of the files in its data directories, when some were named
- * @param residentKilobytes memory of its processes; 0 when none was named
+ * @param heapBytes the size of the live objects in its Java heaps after a garbage collection, if requested
+ * @param diskBytes the total size of the files in its data directories, if any were given
+ * @param residentKilobytes the resident memory of its processes, or 0 if none were given
  */
 record ServerState(OptionalLong heapBytes, OptionalLong diskBytes, long residentKilobytes) {
-    /** How a round changed it. */
+    /** The server's usage before and after a round. */
     record Change(ServerState before, ServerState after) {}
 }

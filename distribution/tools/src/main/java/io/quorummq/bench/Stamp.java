@@ -5,14 +5,14 @@ import java.util.HexFormat;
 import java.util.Optional;
 
 /**
- * What the first bytes of every body say: which run, producer and message it is, and when it was due, on the clock of
- * this process.
+ * The header at the start of every benchmark message body. It identifies the run, the producer and the message, and
+ * holds the due time on this process's clock.
  *
- * @param due of a delayed message when its delay has passed
- * @param wallDue the same in milliseconds on the wall clock, of a delayed message; else 0
+ * @param due the due time; for a delayed message, the time at which its delay ends
+ * @param wallDue the due time of a delayed message in wall-clock milliseconds, or 0 for other messages
  */
 record Stamp(int run, int producer, long number, long due, long wallDue) {
-    /** Shortest body that holds a stamp. */
+    /** The size of a stamp, and therefore the minimum body size. */
     static final int BYTES = 2 + 8 + 4 + 12 + 16 + 12;
 
     static final int PRODUCERS_MAX = 0xffff;
@@ -25,7 +25,7 @@ record Stamp(int run, int producer, long number, long due, long wallDue) {
         return wallDue != 0;
     }
 
-    /** A body of ASCII text: the stamp and a padding made once per run. */
+    /** Returns an ASCII body that consists of the stamp and the padding, which is created once per run. */
     String body(String padding) {
         return MARK
                 + HEX.toHexDigits(run)
@@ -36,12 +36,12 @@ record Stamp(int run, int producer, long number, long due, long wallDue) {
                 + padding;
     }
 
-    /** What follows the stamp in a body of that size. */
+    /** Returns the padding that follows the stamp in a body of the given size. */
     static String padding(int size) {
         return "x".repeat(size - BYTES);
     }
 
-    /** The stamp of a body; empty for a body that no bench made. */
+    /** Parses the stamp of a body. Returns an empty result if the body was not created by a benchmark. */
     static Optional<Stamp> of(String body) {
         if (body.length() < BYTES || !body.startsWith(MARK)) {
             return Optional.empty();

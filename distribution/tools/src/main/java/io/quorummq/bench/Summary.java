@@ -7,9 +7,11 @@ import java.util.List;
 import java.util.OptionalDouble;
 import org.HdrHistogram.Histogram;
 
-/** One phase of one target over all its rounds, beside the same phase of the first target. */
+/**
+ * The totals of one phase of one target over all rounds, paired with the same phase of the first target as a baseline.
+ */
 record Summary(Figures figures, Figures base) {
-    /** One for each target and phase, in the order of the first round. */
+    /** Returns one summary for each target and phase, in the order of the first round. */
     static List<Summary> of(List<Result> results) {
         var sums = new LinkedHashMap<List<String>, Figures>();
         for (var result : results) {
@@ -36,7 +38,10 @@ record Summary(Figures figures, Figures base) {
         return ratio(figures.messagesPerSecond(), base.messagesPerSecond());
     }
 
-    /** The 99th percentile of the confirmations; of a drain, which has none, that of the way end to end. */
+    /**
+     * Returns the 99th percentile of the confirmation latency. For a drain phase, which has no confirmations, uses the
+     * end-to-end latency.
+     */
     double p99Micros() {
         return p99(figures);
     }

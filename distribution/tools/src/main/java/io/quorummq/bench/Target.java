@@ -6,12 +6,15 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** One broker as a run reaches it: a name for the report, a protocol, its address and a login. */
+/** A broker to benchmark, described by a name for the report, a protocol, a URI and a login. */
 record Target(String name, Protocol protocol, String uri, Optional<Credential> login) {
     private static final Pattern NAMED = Pattern.compile("([A-Za-z0-9._-]+)=(.+)");
     private static final Pattern LOGIN_IN_URI = Pattern.compile("([a-z]+://)([^:@/?]+):([^@/?]*)@(.+)");
 
-    /** Reads {@code NAME=URI}; a login in the address ({@code scheme://user:password@host}) goes before the given one. */
+    /**
+     * Parses {@code NAME=URI}. A login in the URI ({@code scheme://user:password@host}) takes precedence over the given
+     * one.
+     */
     static Target parse(String text, Optional<Credential> login) {
         var named = NAMED.matcher(text);
         if (!named.matches()) {
@@ -20,7 +23,7 @@ record Target(String name, Protocol protocol, String uri, Optional<Credential> l
         return of(named.group(1), named.group(2), Optional.empty(), login);
     }
 
-    /** A target by its address; the protocol is the one given or else that of the address's scheme. */
+    /** Creates a target from its URI. If no protocol is given, it is derived from the URI's scheme. */
     static Target of(String name, String uri, Optional<Protocol> protocol, Optional<Credential> login) {
         var inUri = LOGIN_IN_URI.matcher(uri);
         if (inUri.matches()) {
@@ -31,7 +34,7 @@ record Target(String name, Protocol protocol, String uri, Optional<Credential> l
         return new Target(name, protocol.orElseGet(() -> Protocol.ofUri(uri)), uri, login);
     }
 
-    /** The protocols a run can speak. */
+    /** The protocols that the benchmark supports. */
     enum Protocol {
         CMQ("http://127.0.0.1:8080"),
         CORE("tcp://127.0.0.1:61616"),

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The options that say against which brokers, by which protocol and login a run goes. */
+/** The command-line options that select the brokers to benchmark, with their protocols and logins. */
 final class TargetOptions {
     @Option(
             names = "--target",
@@ -51,7 +51,10 @@ final class TargetOptions {
         this.login = login;
     }
 
-    /** Refuses with IllegalArgumentException or CredentialException what cannot be reached. */
+    /**
+     * Returns the targets. Throws {@code IllegalArgumentException} or {@code CredentialException} if a target or its
+     * credential is invalid.
+     */
     List<Target> targets() {
         var chosen = chosen();
         for (var target : chosen) {

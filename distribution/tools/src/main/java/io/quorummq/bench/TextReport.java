@@ -8,7 +8,10 @@ import java.util.OptionalDouble;
 import java.util.OptionalLong;
 import org.HdrHistogram.Histogram;
 
-/** Prints a run as tables for people: every round, then each target over all rounds beside the first target. */
+/**
+ * Prints the results of a run as human-readable tables: every round, followed by each target's totals compared with the
+ * first target.
+ */
 final class TextReport {
     private static final String ROW = "%-14s %-6s %-6s %8s %11s %11s %11s %30s %30s %10s %10s%n";
     private static final String LATENESS = "%-14s %-6s %-14s %11s %8s %36s %10s%n";

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.bench;
 
-/** A worker that has a thread of its own. */
+/** A benchmark worker that runs on its own thread. */
 abstract class ThreadWorker implements Worker {
     private static final long JOIN_MILLIS = 10_000;
 
@@ -16,10 +16,10 @@ abstract class ThreadWorker implements Worker {
         thread.setDaemon(true);
     }
 
-    /** The worker's life, from start to end. */
+    /** Runs the worker until it has finished. */
     abstract void work() throws Exception;
 
-    /** Frees what the worker has open. */
+    /** Closes the worker's resources. */
     abstract void release() throws Exception;
 
     final void failed(Throwable failure) {

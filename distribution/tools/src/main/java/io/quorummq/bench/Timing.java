@@ -4,9 +4,9 @@ package io.quorummq.bench;
 import java.time.Duration;
 
 /**
- * The delay of one send, and the time before which its messages must not come out.
+ * The delay of one send, and the time before which its messages must not be delivered.
  *
- * @param due on the clock of the run
- * @param wallDue milliseconds on the wall clock; 0 for messages that are not delayed
+ * @param due the due time on the run's monotonic clock
+ * @param wallDue the due time in wall-clock milliseconds, or 0 for messages that are not delayed
  */
 record Timing(Duration delay, long due, long wallDue) {}

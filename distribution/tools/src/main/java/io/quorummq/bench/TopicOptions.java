@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.OptionalInt;
 import picocli.CommandLine.Option;
 
-/** The options that have messages published to a topic instead of sent to a queue. */
+/** The command-line options for publishing to a topic instead of sending to a queue. */
 final class TopicOptions {
     private static final int SUBSCRIPTIONS_MAX = 500;
 
@@ -25,7 +25,7 @@ final class TopicOptions {
             description = "Topic to create for --subscriptions; it must not exist yet (default: quorummq-bench)")
     private String topic = "";
 
-    /** Refuses with IllegalArgumentException what cannot be published. */
+    /** Throws {@code IllegalArgumentException} if these options cannot be used with the given targets and settings. */
     void check(List<Target> targets, BenchSettings settings) {
         subscriptions.forEach(text -> ForTarget.of(text).check("--subscriptions", targets));
         for (var target : targets) {
@@ -42,7 +42,7 @@ final class TopicOptions {
         }
     }
 
-    /** How many subscriptions the topic has to which this target's messages go; empty where they go to a queue. */
+    /** Returns the number of topic subscriptions for the given target, or empty if its messages are sent to a queue. */
     OptionalInt subscriptions(Target target) {
         return ForTarget.value(subscriptions, target)
                 .map(TopicOptions::number)
@@ -57,7 +57,7 @@ final class TopicOptions {
                 return number;
             }
         } catch (NumberFormatException e) {
-            // refused below
+            // Rejected below.
         }
         throw new IllegalArgumentException("--subscriptions=" + text + ", allowed: 1 to " + SUBSCRIPTIONS_MAX);
     }

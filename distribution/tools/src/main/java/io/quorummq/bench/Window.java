@@ -5,7 +5,10 @@ import java.io.IOException;
 import java.util.List;
 import java.util.OptionalDouble;
 
-/** One measured stretch of a round: counts and CPU from opening to closing, latencies until they are asked for. */
+/**
+ * The measurement window of one phase of a round. Counts and CPU time cover the period from opening to closing, whereas
+ * latencies are collected until they are read.
+ */
 final class Window {
     private final String phase;
     private final Load load;
@@ -19,7 +22,7 @@ final class Window {
     private double clientCpu;
     private double serverCpu;
 
-    /** Opens; latencies recorded so far are forgotten. */
+    /** Opens the window and discards the latencies recorded so far. */
     Window(String phase, Load load, List<Long> serverPids) throws IOException {
         this.phase = phase;
         this.load = load;
@@ -31,7 +34,9 @@ final class Window {
         this.began = load.clock().now();
     }
 
-    /** Ends the stretch. Messages that were due in it and are answered later still add to the latencies. */
+    /**
+     * Closes the window. Messages that were due within the window but complete later still contribute to the latencies.
+     */
     void close() throws IOException {
         seconds = Math.max(1, load.clock().now() - began) / 1e9;
         counts = load.meter().counts().minus(countsBefore);

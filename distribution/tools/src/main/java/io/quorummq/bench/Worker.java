@@ -1,15 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.bench;
 
-/** One producer or consumer of a round. What goes wrong in it ends it and is told to the round's meter. */
+/** A producer or consumer in a benchmark round. A failure stops the worker and is recorded in the round's metrics. */
 interface Worker extends AutoCloseable {
-    /** Begins; called once. */
+    /** Starts the worker. Called once. */
     void start();
 
-    /** Whether it has come to its end: nothing more to send, receiving stopped, or a failure. */
+    /**
+     * Returns whether the worker has finished, because it has nothing more to send, receiving was stopped, or it
+     * failed.
+     */
     boolean ended();
 
-    /** Frees its connection; called once, ended or not. */
+    /** Closes the worker's connection. Called once, whether or not the worker has finished. */
     @Override
     void close();
 }

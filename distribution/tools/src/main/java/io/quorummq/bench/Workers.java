@@ -1,21 +1,21 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.bench;
 
-/** Makes the workers of a round, which speak one protocol with one broker. */
+/** Creates the workers of a round, which all use the same protocol and broker. */
 interface Workers extends AutoCloseable {
-    /** Makes sure that the round's queues exist, as far as the protocol can. */
+    /** Ensures that the round's queues exist, if the protocol supports that. */
     void prepare() throws Exception;
 
-    /** A connected producer that has not begun. */
+    /** Returns a connected producer that has not been started. */
     Worker producer(int index) throws Exception;
 
-    /** A connected consumer that has not begun. */
+    /** Returns a connected consumer that has not been started. */
     Worker consumer(int index) throws Exception;
 
-    /** What becomes of messages that nobody receives, after their number. */
+    /** Describes what happens to unconsumed messages, as a phrase that follows the message count in the report. */
     String fate();
 
-    /** Removes what {@link #prepare} made and frees the connections. */
+    /** Deletes the resources that {@link #prepare} created and closes the connections. */
     @Override
     void close();
 }

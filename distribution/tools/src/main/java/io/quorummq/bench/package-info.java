@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** The load generator: drives one or several brokers by CMQ, core or AMQP and reports rates, latencies and CPU. */
+/**
+ * The load generator, which drives one or more brokers over CMQ, core or AMQP and reports throughput, latency and CPU
+ * usage.
+ */
 @NullMarked
 package io.quorummq.bench;
 

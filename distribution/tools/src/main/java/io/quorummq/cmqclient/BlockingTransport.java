@@ -8,7 +8,10 @@ import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 
-/** One call at a time on the caller's thread, by the HTTP client of Java that loads the fewest classes. */
+/**
+ * A transport that makes one call at a time on the caller's thread, using the JDK HTTP client that loads the fewest
+ * classes.
+ */
 record BlockingTransport(Endpoint endpoint, Duration connectTimeout) implements Transport {
     private static final int BUFFER_BYTES = 16 << 10;
 
@@ -41,7 +44,7 @@ record BlockingTransport(Endpoint endpoint, Duration connectTimeout) implements 
         http.setInstanceFollowRedirects(false);
         http.setConnectTimeout((int) connectTimeout.toMillis());
         http.setReadTimeout((int) call.timeout().toMillis());
-        // a body that is not streamed is sent a second time when the connection breaks
+        // Stream the body, because the JDK resends a buffered body when the connection breaks.
         http.setFixedLengthStreamingMode(call.form().length);
         return http;
     }
@@ -57,6 +60,6 @@ record BlockingTransport(Endpoint endpoint, Duration connectTimeout) implements 
 
     @Override
     public void close() {
-        // Java closes a connection that has been idle for some seconds
+        // The JDK closes a connection after it has been idle for a few seconds.
     }
 }

@@ -4,7 +4,7 @@ package io.quorummq.cmqclient;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/** A growing array of bytes that its owner reads in place. */
+/** A growable byte array whose contents can be read without copying. */
 final class Bytes {
     private static final byte[] HEX = {'0', '1', '2', '3', '4', '5', '6', '7', '8', '9', 'A', 'B', 'C', 'D', 'E', 'F'};
     private static final boolean[] PLAIN = new boolean[128];
@@ -49,7 +49,10 @@ final class Bytes {
         bytes[length++] = (byte) ascii;
     }
 
-    /** Adds a name or value of a form: what may stand plain does, a blank as +, the rest as %XX. */
+    /**
+     * Appends a form-encoded name or value. Safe characters are unchanged, a space becomes +, and all other bytes
+     * become %XX.
+     */
     void addFormEncoded(byte[] utf8) {
         reserve(encodedLength(utf8));
         for (byte b : utf8) {

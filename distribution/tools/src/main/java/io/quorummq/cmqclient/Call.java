@@ -8,11 +8,11 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** One signed form on its way: gathers the bytes of its answer, and makes a reply or a failure of them. */
+/** A signed request in flight. It collects the response bytes and converts them to a reply or a failure. */
 final class Call {
     static final String CONTENT_TYPE = "application/x-www-form-urlencoded";
 
-    /** Sixteen bodies of a megabyte in all, each byte escaped, and the rest of the answer. */
+    /** Enough for sixteen bodies totaling one megabyte with every byte escaped, plus the rest of the response. */
     private static final int ANSWER_BYTES_MAX = 16 << 20;
 
     private final String action;

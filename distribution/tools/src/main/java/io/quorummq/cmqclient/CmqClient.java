@@ -19,18 +19,22 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls the CMQ HTTP API of one endpoint without holding a thread per call: signed form POSTs over a bounded pool of
- * keep-alive connections, long polls included.
+ * An asynchronous client for one endpoint of the CMQ HTTP API. It sends signed form POST requests over a bounded pool
+ * of keep-alive connections, and no call holds a thread, not even a long poll.
  *
- * <p>Every method returns at once. Its future completes on one of the client's few threads, so whatever hangs on it must
- * not block; it fails with {@link CmqRefusal} when the server said no and with {@link CmqTransportException} when there
- * was no CMQ answer. Nothing is retried: a send whose answer was lost may have been carried out.
+ * <p>Every method returns immediately. Its future completes on one of the client's few threads, so dependent stages
+ * must not block. The future fails with {@link CmqRefusal} if the server rejected the request, and with
+ * {@link CmqTransportException} if no CMQ response was received. Calls are never retried, because a send whose response
+ * was lost may have succeeded.
  */
 public final class CmqClient implements AutoCloseable {
-    /** Longest wait of a receive that leaves the waiting time to the queue. */
+    /** The maximum waiting time of a receive that uses the queue's default polling time. */
     static final Duration QUEUE_WAIT_MAX = Duration.ofSeconds(30);
 
-    /** What a node does at once or not at all; other actions may wait for messages, or have a whole queue to go through. */
+    /**
+     * The actions that a node completes or rejects promptly. Other actions may wait for messages or process an entire
+     * queue.
+     */
     private static final Set<String> QUICK =
             Set.of("SendMessage", "BatchSendMessage", "DeleteMessage", "PublishMessage", "BatchPublishMessage");
 
@@ -44,9 +48,10 @@ public final class CmqClient implements AutoCloseable {
     private final Transport transport;
 
     /**
-     * A started client; {@link #close} ends it. No connection is opened before the first call.
+     * Creates and starts a client, which must be stopped with {@link #close}. No connection is opened before the first
+     * call.
      *
-     * @param random gives the first nonce; the following ones count up from it
+     * @param random supplies the first nonce; later nonces count up from it
      */
     public CmqClient(
             URI endpoint,
@@ -76,19 +81,22 @@ public final class CmqClient implements AutoCloseable {
         this.transport = transport.apply(endpoint);
     }
 
-    /** A client whose methods return when the answer is there: for a command, which would take longer to start a pool than to end. */
+    /**
+     * Returns a client whose methods block until the response has arrived. It is intended for CLI commands, for which
+     * starting a connection pool would take longer than the command itself.
+     */
     public static CmqClient blocking(URI endpoint, Credential credential, InstantSource clock, RandomGenerator random) {
         var timeout = CmqClientSettings.DEFAULT.timeout();
         return new CmqClient(
                 Endpoint.of(endpoint), credential, timeout, clock, random, to -> new BlockingTransport(to, timeout));
     }
 
-    /** Creates a queue with attributes by their CMQ names; gives its id. */
+    /** Creates a queue with the given attributes, keyed by their CMQ names, and returns its ID. */
     public CompletableFuture<String> createQueue(String queue, Map<String, String> attributes) {
         return call("CreateQueue", named(queue, attributes)).thenApply(reply -> reply.text("queueId"));
     }
 
-    /** Lists queues whose name contains a word; everything when it is empty. */
+    /** Lists the queues whose names contain the search word, or all queues if the word is empty. */
     public CompletableFuture<QueueListing> listQueue(String searchWord, int offset, int limit) {
         var parameters = new HashMap<String, String>();
         parameters.put("offset", Integer.toString(offset));
@@ -99,17 +107,20 @@ public final class CmqClient implements AutoCloseable {
         return call("ListQueue", parameters).thenApply(CmqClient::listing);
     }
 
-    /** A queue's attributes and counts. */
+    /** Returns a queue's attributes and message counts. */
     public CompletableFuture<QueueDescription> queueAttributes(String queue) {
         return call("GetQueueAttributes", named(queue)).thenApply(QueueDescription::of);
     }
 
-    /** Changes the named attributes; gives what the server answers of the queue after the change. */
+    /** Updates the given attributes and returns the server's description of the queue after the change. */
     public CompletableFuture<QueueDescription> setQueueAttributes(String queue, Map<String, String> attributes) {
         return call("SetQueueAttributes", named(queue, attributes)).thenApply(QueueDescription::of);
     }
 
-    /** What the server would answer to that change, which it does not make, and how many messages that would cost. */
+    /**
+     * Previews an attribute change without applying it. Returns the response that the change would produce and the
+     * number of messages that would be lost.
+     */
     public CompletableFuture<QueueDescription> previewQueueAttributes(String queue, Map<String, String> attributes) {
         return call("PreviewQueueAttributes", named(queue, attributes)).thenApply(QueueDescription::of);
     }
@@ -119,12 +130,15 @@ public final class CmqClient implements AutoCloseable {
         return call("DeleteQueue", named(queue));
     }
 
-    /** Deletes a queue's messages. */
+    /** Deletes all messages of a queue. */
     public CompletableFuture<CmqReply> clearQueue(String queue) {
         return call("ClearQueue", named(queue));
     }
 
-    /** Sends one message, visible after a delay of whole seconds; gives its id once the server has it safe. */
+    /**
+     * Sends one message that becomes visible after a delay in whole seconds. Returns its ID once the server has stored
+     * it durably.
+     */
     public CompletableFuture<String> sendMessage(String queue, String body, Duration delay) {
         var parameters = named(queue);
         parameters.put("msgBody", body);
@@ -132,7 +146,7 @@ public final class CmqClient implements AutoCloseable {
         return call("SendMessage", parameters).thenApply(reply -> reply.text("msgId"));
     }
 
-    /** Sends up to 16 messages in one atomic step; gives their ids in the same order. */
+    /** Atomically sends up to 16 messages and returns their IDs in the same order. */
     public CompletableFuture<List<String>> batchSendMessage(String queue, List<String> bodies, Duration delay) {
         var parameters = named(queue);
         numbered(parameters, "msgBody", bodies);
@@ -143,7 +157,7 @@ public final class CmqClient implements AutoCloseable {
                         .toList());
     }
 
-    /** Receives one message, waiting up to a time (0 to 30 s) for it; empty when none came. */
+    /** Receives one message, waiting up to the given time (0 to 30 s). The result is empty if no message arrived. */
     public CompletableFuture<Optional<ReceivedMessage>> receiveMessage(String queue, Duration wait) {
         var parameters = named(queue);
         parameters.put("pollingWaitSeconds", Long.toString(wait.toSeconds()));
@@ -154,7 +168,10 @@ public final class CmqClient implements AutoCloseable {
                 Optional.empty());
     }
 
-    /** Receives up to {@code max} messages (1 to 16), waiting up to a time for the first; empty when none came. */
+    /**
+     * Receives up to {@code max} messages (1 to 16), waiting up to the given time for the first. The result is empty if
+     * no message arrived.
+     */
     public CompletableFuture<List<ReceivedMessage>> batchReceiveMessage(String queue, int max, Duration wait) {
         var parameters = named(queue);
         parameters.put("numOfMsg", Integer.toString(max));
@@ -168,14 +185,17 @@ public final class CmqClient implements AutoCloseable {
                 List.of());
     }
 
-    /** Deletes the message that was received with this handle. */
+    /** Deletes the message that was received with the given receipt handle. */
     public CompletableFuture<CmqReply> deleteMessage(String queue, String receiptHandle) {
         var parameters = named(queue);
         parameters.put("receiptHandle", receiptHandle);
         return call("DeleteMessage", parameters);
     }
 
-    /** Deletes up to 16 messages by their handles; gives the handles that deleted nothing, none when all did. */
+    /**
+     * Deletes up to 16 messages by their receipt handles. Returns the handles that failed, or an empty list if all
+     * succeeded.
+     */
     public CompletableFuture<List<DeleteFailure>> batchDeleteMessage(String queue, List<String> receiptHandles) {
         var parameters = named(queue);
         numbered(parameters, "receiptHandle", receiptHandles);
@@ -195,8 +215,8 @@ public final class CmqClient implements AutoCloseable {
     }
 
     /**
-     * Any action with its own parameters as plain text; the common ones and the signature are added. Unless it sends or deletes
-     * messages, it may wait as long as a queue may be told to let receives wait.
+     * Calls any action with the given unencoded parameters, adding the common parameters and the signature. Except for
+     * actions that send or delete messages, the timeout is extended by the maximum polling time of a queue.
      */
     public CompletableFuture<CmqReply> call(String action, Map<String, String> parameters) {
         return exchange(action, parameters, QUICK.contains(action) ? Duration.ZERO : QUEUE_WAIT_MAX)
@@ -208,12 +228,15 @@ public final class CmqClient implements AutoCloseable {
                 });
     }
 
-    /** Waits for the answer to {@link #call}; a failure is the cause of a {@link java.util.concurrent.CompletionException}. */
+    /**
+     * Runs {@link #call} and waits for the response. A failure is thrown as the cause of a
+     * {@link java.util.concurrent.CompletionException}.
+     */
     public Row answer(String action, Map<String, String> parameters) {
         return new Row(call(action, parameters).join().members());
     }
 
-    /** Ends the client: calls under way fail, connections are closed. */
+    /** Stops the client. In-flight calls fail and connections are closed. */
     @Override
     public void close() {
         transport.close();
@@ -284,7 +307,7 @@ public final class CmqClient implements AutoCloseable {
                 CmqReply.text(message, "deadLetterReason"));
     }
 
-    /** Has an operator's calls be for this tenant from now on; null for the credential's own. */
+    /** Makes an operator's subsequent calls act on the given tenant. Null selects the credential's own tenant. */
     public CmqClient actingFor(@Nullable String tenant) {
         if (tenant != null && !TenantName.isValid(tenant)) {
             throw new IllegalArgumentException("invalid tenant name '" + tenant + "'");

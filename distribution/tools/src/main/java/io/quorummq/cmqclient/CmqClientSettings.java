@@ -4,18 +4,18 @@ package io.quorummq.cmqclient;
 import java.time.Duration;
 
 /**
- * The bounds of a client.
+ * The limits of a CMQ client.
  *
- * @param maxConnections most connections open at once; a call beyond that waits for one
- * @param maxWaitingCalls most calls that wait for a connection; a call beyond that fails at once
- * @param timeout how long an answer may take, on top of the time a long poll asks for
- * @param threads threads that do the network work and complete the calls
+ * @param maxConnections the maximum number of open connections; further calls wait for a connection
+ * @param maxWaitingCalls the maximum number of calls that wait for a connection; further calls fail immediately
+ * @param timeout the response timeout, in addition to the polling time of a long poll
+ * @param threads the number of threads that perform network I/O and complete the calls
  */
 public record CmqClientSettings(int maxConnections, int maxWaitingCalls, Duration timeout, int threads) {
-    /** For commands that make a call at a time. */
+    /** Settings for commands that make one call at a time. */
     public static final CmqClientSettings DEFAULT = new CmqClientSettings(16, 1024, Duration.ofSeconds(15), 4);
 
-    /** Refuses bounds under which no call could be made. */
+    /** Rejects limits under which no call could be made. */
     public CmqClientSettings {
         atLeast("maxConnections", maxConnections, 1);
         atLeast("maxWaitingCalls", maxWaitingCalls, 1);
@@ -23,7 +23,7 @@ public record CmqClientSettings(int maxConnections, int maxWaitingCalls, Duratio
         atLeast("threads", threads, 3);
     }
 
-    /** These bounds with another number of connections. */
+    /** Returns a copy of these settings with a different maximum number of connections. */
     public CmqClientSettings withMaxConnections(int connections) {
         return new CmqClientSettings(connections, maxWaitingCalls, timeout, threads);
     }

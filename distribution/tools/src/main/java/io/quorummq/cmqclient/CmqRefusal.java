@@ -6,7 +6,10 @@ import java.util.concurrent.CompletionException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The server understood a call and said no: its code, module code, text and request id. */
+/**
+ * Thrown when the server rejects a call with a CMQ error. It carries the code, the module code, the message and the
+ * request ID.
+ */
 public final class CmqRefusal extends RuntimeException {
     private static final Pattern MODULE_CODE = Pattern.compile("\\((\\d+)\\)");
 
@@ -24,35 +27,35 @@ public final class CmqRefusal extends RuntimeException {
         this.moduleCode = module.lookingAt() ? Integer.parseInt(module.group(1)) : 0;
     }
 
-    /** Whether a call that was waited for ended with this refusal. */
+    /** Returns whether a joined call failed with the given CMQ error. */
     public static boolean is(CompletionException failure, CmqError error) {
         return failure.getCause() instanceof CmqRefusal refusal
                 && refusal.code == error.code()
                 && refusal.moduleCode == error.moduleCode();
     }
 
-    /** Whether it may be answered later: no node was reached, or none leads. */
+    /** Returns whether a retry may succeed, because no node was reachable or there is currently no leader. */
     public static boolean isTransient(CompletionException failure) {
         return failure.getCause() instanceof CmqTransportException
                 || (failure.getCause() instanceof CmqRefusal refusal && refusal.code == CmqError.INTERNAL_ERROR.code());
     }
 
-    /** The action that was refused. */
+    /** Returns the action that was rejected. */
     public String action() {
         return action;
     }
 
-    /** The {@code code} member of the answer, never 0. */
+    /** Returns the {@code code} field of the response, which is never 0. */
     public int code() {
         return code;
     }
 
-    /** The number in parentheses that begins the answer's text; 0 when there is none. */
+    /** Returns the number in parentheses at the start of the response's message, or 0 if there is none. */
     public int moduleCode() {
         return moduleCode;
     }
 
-    /** The server's id of the request, as in its log. */
+    /** Returns the request ID, as it appears in the server's log. */
     public String requestId() {
         return requestId;
     }

@@ -12,13 +12,16 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * An answer of the server, taken apart: the envelope, and every other member by name as text, number, truth value, list
- * or map.
+ * A parsed CMQ response: the envelope fields, and all other fields by name as strings, numbers, booleans, lists or
+ * maps.
  */
 public record CmqReply(int code, String message, String requestId, Map<String, Object> members) {
     private static final JsonFactory JSON = new JsonFactory();
 
-    /** Reads one JSON object; anything else, and an object without a numeric {@code code}, is an IOException. */
+    /**
+     * Parses a JSON object. Throws {@code IOException} for any other input, and for an object without a numeric
+     * {@code code}.
+     */
     static CmqReply parse(byte[] bytes, int length) throws IOException {
         try (var json = JSON.createParser(bytes, 0, length)) {
             if (json.nextToken() != JsonToken.START_OBJECT) {
@@ -83,23 +86,23 @@ public record CmqReply(int code, String message, String requestId, Map<String, O
         return items;
     }
 
-    /** A text member; empty when the answer has none of that name. */
+    /** Returns a field as a string, or an empty string if the response has no such field. */
     public String text(String name) {
         var value = members.get(name);
         return value == null ? "" : value.toString();
     }
 
-    /** A whole number; 0 when the answer has none of that name. */
+    /** Returns an integer field, or 0 if the response has no such field. */
     public long number(String name) {
         return number(members, name);
     }
 
-    /** The objects of a list member; empty when the answer has none of that name. */
+    /** Returns the objects in a list field, or an empty list if the response has no such field. */
     public List<Map<String, Object>> objects(String name) {
         return objects(members, name);
     }
 
-    @SuppressWarnings("unchecked") // the parser makes objects as maps by text only
+    @SuppressWarnings("unchecked") // The parser only creates maps with string keys.
     static List<Map<String, Object>> objects(Map<String, Object> members, String name) {
         var objects = new ArrayList<Map<String, Object>>();
         if (members.get(name) instanceof List<?> items) {

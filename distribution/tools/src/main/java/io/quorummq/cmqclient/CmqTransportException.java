@@ -4,8 +4,8 @@ package io.quorummq.cmqclient;
 import java.net.URI;
 
 /**
- * A call got no CMQ answer: no connection, a time-out, or an answer that is not CMQ's. Whether the server carried the
- * call out is not known.
+ * Thrown when a call receives no CMQ response, because of a connection failure, a timeout or a response that is not in
+ * CMQ's format. The server may or may not have executed the call.
  */
 public final class CmqTransportException extends RuntimeException {
     CmqTransportException(String action, URI endpoint, String reason, Throwable cause) {

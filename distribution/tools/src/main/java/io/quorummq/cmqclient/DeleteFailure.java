@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cmqclient;
 
-/** Why one receipt handle of a batch delete deleted nothing. */
+/** The reason why one receipt handle of a batch delete failed. */
 public record DeleteFailure(int code, String message, String receiptHandle) {}

@@ -3,11 +3,14 @@ package io.quorummq.cmqclient;
 
 import java.net.URI;
 
-/** Where the calls go, in the forms a request and its signature need. */
+/** The endpoint of a CMQ client, in the forms that a request and its signature need. */
 record Endpoint(URI uri, String host, String path) {
     private static final String DEFAULT_PATH = "/v2/index.php";
 
-    /** An address such as {@code http://127.0.0.1:8080}; the path is CMQ's unless the address has one. */
+    /**
+     * Creates an endpoint from a URL such as {@code http://127.0.0.1:8080}. CMQ's default path is used if the URL has
+     * none.
+     */
     static Endpoint of(URI uri) {
         var scheme = uri.getScheme();
         var isHttp = "http".equals(scheme) || "https".equals(scheme);
@@ -19,7 +22,10 @@ record Endpoint(URI uri, String host, String path) {
         return new Endpoint(uri, hostHeader(uri), path == null || path.length() <= 1 ? DEFAULT_PATH : path);
     }
 
-    /** The Host header exactly as it will be sent, since it is signed: without the port where it is the scheme's own. */
+    /**
+     * Returns the Host header exactly as it will be sent, since it is signed. The port is omitted if it is the scheme's
+     * default.
+     */
     private static String hostHeader(URI uri) {
         int defaultPort = "https".equals(uri.getScheme()) ? 443 : 80;
         return uri.getPort() == -1 || uri.getPort() == defaultPort

@@ -6,7 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The lists that a node answers a page at a time. */
+/** The paginated list actions of a node. */
 public enum Listing {
     CMQ_QUEUES("ListQueue", "queueList", 50),
     CMQ_TOPICS("ListTopic", "topicList", 50),
@@ -29,12 +29,12 @@ public enum Listing {
         this.pageMax = pageMax;
     }
 
-    /** All that is listed with these parameters. */
+    /** Returns the rows of all pages for the given parameters. */
     public List<Row> all(CmqClient client, Map<String, String> parameters) {
         return first(Integer.MAX_VALUE, client, parameters).rows();
     }
 
-    /** So many at most. */
+    /** Returns at most {@code limit} rows, starting with the first. */
     public Listed first(int limit, CmqClient client, Map<String, String> parameters) {
         var all = new ArrayList<Row>();
         var page = new HashMap<>(parameters);
@@ -51,10 +51,10 @@ public enum Listing {
     }
 
     /**
-     * What was listed.
+     * The result of a list action.
      *
-     * @param timeMillis when, by the cluster's clock; 0 in CMQ's own lists
-     * @param isCounting whether the figures are behind
+     * @param timeMillis the time of the listing on the cluster's clock, or 0 for CMQ's standard list actions
+     * @param isCounting whether counting is still in progress, so that the counts are out of date
      */
     public record Listed(List<Row> rows, long timeMillis, boolean isCounting) {}
 }

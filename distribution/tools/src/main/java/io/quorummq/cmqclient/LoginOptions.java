@@ -20,8 +20,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
 
 /**
- * Where a client command takes its credential from: the home named by {@code --home}, else the environment, else the
- * home that the environment names, else the one that {@code run} makes in the working directory.
+ * Resolves the credential of a client command. The sources, in order of precedence, are the instance directory given by
+ * {@code --home}, the credential in the environment, the instance directory named in the environment, and the instance
+ * directory that {@code run} creates in the working directory.
  */
 public final class LoginOptions {
     private static final String ID = "QUORUMMQ_SECRET_ID";
@@ -40,13 +41,16 @@ public final class LoginOptions {
                     + " variables " + ID + " and " + KEY + ", then $QUORUMMQ_HOME, then ./quorummq-data)")
     private @Nullable Path home;
 
-    /** The environment and the working directory as the command sees them. */
+    /** Creates the options for a command with the given environment and working directory. */
     public LoginOptions(Map<String, String> environment, Path workingDirectory) {
         this.environment = Map.copyOf(environment);
         this.workingDirectory = workingDirectory;
     }
 
-    /** Where the home's node serves the CMQ API: as it says while it runs, else as it is configured. */
+    /**
+     * Returns the CMQ API endpoint of the node in the instance directory: the one that the node publishes while it is
+     * running, or otherwise the configured one.
+     */
     public Optional<URI> endpoint() {
         var chosen = chosenHome();
         var file = chosen.cmqEndpoint();
@@ -62,13 +66,13 @@ public final class LoginOptions {
         }
         var port = new Overrides(Ports.USUAL, environment, Map.of()).port(chosen, Port.CMQ);
         if (port == 0) {
-            // chosen at each start: whoever is at the usual one is somebody else
+            // The port is chosen at each start, so any server on the default port would be a different one.
             throw new IllegalStateException(howToStart());
         }
         return Optional.of(URI.create("http://127.0.0.1:" + port));
     }
 
-    /** What to do when nobody is at the home's endpoint. */
+    /** Returns advice for the user when no node responds at the instance directory's endpoint. */
     public String howToStart() {
         var chosen = chosenHome();
         if (!Files.exists(chosen.brokerXml())) {
@@ -80,7 +84,7 @@ public final class LoginOptions {
                         : "quorummq run --home " + ShellWord.of(chosen.directory()));
     }
 
-    /** The home that is meant, which need not exist. */
+    /** Returns the selected instance directory, which may not exist. */
     public Home chosenHome() {
         return Home.at(home != null ? home : defaultHome());
     }
@@ -89,13 +93,19 @@ public final class LoginOptions {
         return workingDirectory.resolve(environment.getOrDefault(HOME, DEFAULT_HOME));
     }
 
-    /** The credential, that can sign; refuses with {@link CredentialException}, saying where one could be given. */
+    /**
+     * Returns the credential for signing requests. If there is none, throws a {@link CredentialException} that explains
+     * how to provide one.
+     */
     public Credential required() {
         return find().orElseThrow(() -> new CredentialException("no credential found: set " + ID + " and " + KEY
                 + ", or specify the node's instance directory with --home DIR"));
     }
 
-    /** The credential if there is one anywhere; refuses with {@link CredentialException} one that cannot be used. */
+    /**
+     * Returns the credential, if any source provides one. Throws {@link CredentialException} if the credential cannot
+     * be used.
+     */
     public Optional<Credential> find() {
         if (home != null) {
             return Optional.of(firstThatSigns(home));
@@ -114,7 +124,7 @@ public final class LoginOptions {
         if (value == null) {
             throw new CredentialException(name + " is not set: " + ID + " and " + KEY + " must be set together");
         }
-        // a file of variables from another system leaves its line ends
+        // An environment file from another operating system can leave line endings in the value.
         return value.strip();
     }
 

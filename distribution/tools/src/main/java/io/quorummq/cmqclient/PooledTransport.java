@@ -17,7 +17,7 @@ import org.eclipse.jetty.http.PreEncodedHttpField;
 import org.eclipse.jetty.io.ClientConnector;
 import org.eclipse.jetty.util.thread.QueuedThreadPool;
 
-/** Many calls at once over a bounded pool of connections, without a thread for each. */
+/** A transport that runs many concurrent calls over a bounded connection pool, without a thread per call. */
 final class PooledTransport implements Transport {
     private final Endpoint endpoint;
     private final HttpField host;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cmqclient;
 
-/** A queue as a listing names it. */
+/** The ID and name of a queue in a listing. */
 public record QueueEntry(String queueId, String queueName) {}

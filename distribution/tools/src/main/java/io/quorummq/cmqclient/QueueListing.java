@@ -3,9 +3,9 @@ package io.quorummq.cmqclient;
 
 import java.util.List;
 
-/** One page of a queue listing, and how many queues match in all. */
+/** One page of a queue listing, with the total number of matching queues. */
 public record QueueListing(long totalCount, List<QueueEntry> queues) {
-    /** Keeps its own copy of the page. */
+    /** Copies the list of queues. */
     public QueueListing {
         queues = List.copyOf(queues);
     }

@@ -4,11 +4,11 @@ package io.quorummq.cmqclient;
 import java.time.Instant;
 
 /**
- * One message as a receive call hands it out.
+ * A message returned by a receive call.
  *
- * @param receiptHandle what deletes the message until {@code nextVisible}
- * @param deadLetterSource the queue that gave the message up; empty where none did
- * @param deadLetterReason why it did, in a few words
+ * @param receiptHandle the handle with which the message can be deleted until {@code nextVisible}
+ * @param deadLetterSource the queue that dead-lettered the message, or an empty string if it was not dead-lettered
+ * @param deadLetterReason a short description of why the message was dead-lettered
  */
 public record ReceivedMessage(
         String msgId,
@@ -20,7 +20,7 @@ public record ReceivedMessage(
         int dequeueCount,
         String deadLetterSource,
         String deadLetterReason) {
-    /** A message that no other queue gave up. */
+    /** Creates a message that was not dead-lettered. */
     public ReceivedMessage(
             String msgId,
             String receiptHandle,

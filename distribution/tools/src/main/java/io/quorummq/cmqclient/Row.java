@@ -4,24 +4,24 @@ package io.quorummq.cmqclient;
 import java.util.List;
 import java.util.Map;
 
-/** An object of an answer, whose members are taken by name. */
+/** A JSON object from a response, with access to its fields by name. */
 public record Row(Map<String, Object> members) {
-    /** Empty where there is none. */
+    /** Returns a field as a string, or an empty string if it is missing. */
     public String text(String name) {
         return CmqReply.text(members, name);
     }
 
-    /** 0 where there is none. */
+    /** Returns an integer field, or 0 if it is missing. */
     public long number(String name) {
         return CmqReply.number(members, name);
     }
 
-    /** Whether this member says yes. */
+    /** Returns whether a flag field has the value 1. */
     public boolean is(String name) {
         return number(name) == 1;
     }
 
-    /** The objects of a list; none where there is none. */
+    /** Returns the objects in a list field, or an empty list if it is missing. */
     public List<Row> rows(String name) {
         return CmqReply.objects(members, name).stream().map(Row::new).toList();
     }

@@ -13,7 +13,10 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** Makes the signed form of one call: the caller's parameters, the common ones, and the signature over all of them. */
+/**
+ * Builds the signed form body of a call from the caller's parameters, the common parameters and a signature over all of
+ * them.
+ */
 final class SignedForm {
     private static final String METHOD = SignatureMethod.HMAC_SHA256.parameterValue();
 
@@ -35,7 +38,7 @@ final class SignedForm {
         tenant = other;
     }
 
-    /** The body of a POST. */
+    /** Returns the body of the POST request. */
     byte[] of(String action, Map<String, String> parameters) {
         var all = new HashMap<>(parameters);
         all.put("Action", action);

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cmqclient;
 
-/** Carries calls to one endpoint over HTTP, none of them twice. */
+/** Sends calls to one endpoint over HTTP, each at most once. */
 interface Transport extends AutoCloseable {
-    /** Tells the call how it ended, now or later. */
+    /** Sends the call and reports the outcome to it, synchronously or asynchronously. */
     void post(Call call);
 
     @Override

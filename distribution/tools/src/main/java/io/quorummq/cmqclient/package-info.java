@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** A small asynchronous client of the CMQ HTTP API, for the command line, the demo and the load generator. */
+/** A small asynchronous client for the CMQ HTTP API, used by the CLI, the demo and the load generator. */
 @NullMarked
 package io.quorummq.cmqclient;
 

@@ -13,9 +13,15 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
-/** The demo of three nodes: a cluster of real processes, everything a node shows, a dead leader, and nothing left behind. */
+/**
+ * The three-node demo. It starts a cluster of real processes, runs the single-node demo against it, kills the leader,
+ * and finally deletes all files.
+ */
 public final class ClusterDemoRun {
-    /** A node takes seconds from one stage of its start to the next, and a minute or two where others want the processors too. */
+    /**
+     * How long to wait without progress. A node normally takes seconds for each startup stage, but can take a minute or
+     * two when other processes compete for the CPU.
+     */
     static final Duration STILL_MAX = Duration.ofMinutes(5);
 
     private final PrintWriter out;
@@ -23,7 +29,7 @@ public final class ClusterDemoRun {
     private final LongSupplier nanoTime;
     private final SecureRandom random;
 
-    /** Tells what happens on this writer. */
+    /** Creates a demo that prints its progress to the given writer. */
     public ClusterDemoRun(PrintWriter out, InstantSource clock, LongSupplier nanoTime, SecureRandom random) {
         this.out = out;
         this.clock = clock;
@@ -32,9 +38,9 @@ public final class ClusterDemoRun {
     }
 
     /**
-     * Throws at the first thing that does not come out right.
+     * Runs the demo and throws an exception at the first step that fails.
      *
-     * @param isLogShown whether the log of the nodes goes to stderr
+     * @param isLogShown whether the nodes' logs are written to stderr
      */
     public void run(boolean isLogShown) throws Exception {
         var begun = nanoTime.getAsLong();
@@ -49,7 +55,8 @@ public final class ClusterDemoRun {
                 () -> LocalCluster.create(settings, random, nanoTime));
         try (cluster) {
             var leader = steps.step("three processes start and form a cluster", cluster::stages, () -> {
-                cluster.rehearse(1); // the machine has three nodes to start, and somebody is watching
+                // Keep the warm-up short, because the machine has three nodes to start and a user is waiting.
+                cluster.rehearse(1);
                 cluster.startAll();
                 cluster.awaitStarted(STILL_MAX);
                 return cluster.awaitLeader(STILL_MAX);

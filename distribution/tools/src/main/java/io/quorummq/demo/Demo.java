@@ -18,15 +18,15 @@ import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
 /**
- * Shows on a running node or cluster what QuorumMQ is for: one queue, three protocols, leases, delays and deletes. Goes through the
- * real ports with real clients, and stops at the first thing that does not come out right.
+ * Demonstrates the main features on a running node or cluster: one queue shared by three protocols, leases, delays and
+ * deletes. It uses real clients over the real ports, and stops at the first step that fails.
  */
 final class Demo {
     private static final String QUEUE = "demo-orders";
     private static final Duration LONG = Duration.ofSeconds(30);
     private static final Duration DELAY = Duration.ofSeconds(1);
     private static final Duration VISIBILITY = Duration.ofSeconds(2);
-    /** For messages that are to be handled in time on the busiest machine. */
+    /** Long enough for messages to be handled in time even on a heavily loaded machine. */
     private static final Duration VISIBILITY_LONG = Duration.ofMinutes(1);
 
     private static final CmqClientSettings PATIENT = new CmqClientSettings(16, 1024, Duration.ofMinutes(1), 4);
@@ -126,7 +126,7 @@ final class Demo {
                     of(cmq.receiveMessage(QUEUE, LONG)).orElseThrow(() -> new DemoFailure("no message was received"));
             expect("dequeue count", 1, found.dequeueCount());
             expectBefore(begun, VISIBILITY, () -> expectCounts(cmq, 0, 1, 0));
-            // who receives it next has all the time he wants
+            // Give the next receive plenty of time to handle the message.
             of(cmq.setQueueAttributes(QUEUE, visibility(VISIBILITY_LONG)));
             return found;
         });
@@ -161,7 +161,10 @@ final class Demo {
         return Map.of("visibilityTimeout", Long.toString(timeout.toSeconds()));
     }
 
-    /** Looks at what holds for a moment only; if a busy machine took longer to look, nothing was seen and nothing is said. */
+    /**
+     * Checks a condition that holds only for a short time. A failure is ignored if that time has already passed, as can
+     * happen on a busy machine.
+     */
     private boolean expectBefore(long begun, Duration moment, Runnable look) {
         try {
             look.run();

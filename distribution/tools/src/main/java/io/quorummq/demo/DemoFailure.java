@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.demo;
 
-/** The product did not do what the demo promises. */
+/** Thrown when the broker does not behave as a demo step expects. */
 public final class DemoFailure extends RuntimeException {
     DemoFailure(String text) {
         super(text);

@@ -15,14 +15,17 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.apache.logging.log4j.LogManager;
 
-/** The demo of one node: a node of its own in this process, every step on it, and nothing left behind. */
+/**
+ * The single-node demo. It starts a temporary node in this process, runs all steps against it, and finally deletes all
+ * files.
+ */
 public final class DemoRun {
     private final PrintWriter out;
     private final InstantSource clock;
     private final LongSupplier nanoTime;
     private final SecureRandom random;
 
-    /** Tells what happens on this writer. */
+    /** Creates a demo that prints its progress to the given writer. */
     public DemoRun(PrintWriter out, InstantSource clock, LongSupplier nanoTime, SecureRandom random) {
         this.out = out;
         this.clock = clock;
@@ -31,9 +34,9 @@ public final class DemoRun {
     }
 
     /**
-     * Throws at the first thing that does not come out right.
+     * Runs the demo and throws an exception at the first step that fails.
      *
-     * @param beforeLogging is given the node's home before anything logs
+     * @param beforeLogging receives the node's instance directory before anything is logged
      */
     public void run(Consumer<Home> beforeLogging) throws Exception {
         var begun = nanoTime.getAsLong();

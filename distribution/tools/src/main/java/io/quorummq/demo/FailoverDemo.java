@@ -19,12 +19,12 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
-/** Shows on a running cluster what three nodes are for: the one that leads is killed while messages flow. */
+/** Demonstrates failover on a running three-node cluster by killing the leader while messages are being sent. */
 final class FailoverDemo {
     private static final String QUEUE = "demo-flow";
     private static final int MESSAGES = 200;
     private static final int BATCH = 16;
-    /** Bounds for the busiest machine; what is waited for is told meanwhile. */
+    /** Timeouts that suffice on a heavily loaded machine. Progress is reported during the wait. */
     private static final Duration FLOW_MAX = Duration.ofMinutes(2);
 
     private static final Duration WHOLE_MAX = ClusterDemoRun.STILL_MAX;
@@ -116,7 +116,10 @@ final class FailoverDemo {
         steps.step("CMQ:  DeleteQueue " + QUEUE, () -> cmq.deleteQueue(QUEUE).get());
     }
 
-    /** A leader may change in the middle of it; what was cut off is asked again. */
+    /**
+     * Drains the queue and returns how often each body was received. The leader may change in the meantime, so
+     * interrupted requests are retried.
+     */
     private Map<String, Integer> drained(CmqClient cmq) throws Exception {
         var received = new HashMap<String, Integer>();
         var end = nanoTime.getAsLong() + WHOLE_MAX.toNanos();

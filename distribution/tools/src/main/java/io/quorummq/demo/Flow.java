@@ -14,11 +14,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * A client for each protocol that sends numbered messages, one after the other, and notes which were acknowledged. One
- * that was not is left alone: whether it is stored is not known, and the next message is sent.
+ * Generates demo traffic. One client per protocol sends numbered messages sequentially, and the acknowledged ones are
+ * recorded. A failed send is not retried: its outcome is unknown, and the client continues with the next message.
  */
 final class Flow implements AutoCloseable {
-    /** About as many messages as a person can follow, and as few as are drained in a moment. */
+    /** Keeps the number of messages small enough for a person to follow and for the queue to be drained quickly. */
     private static final Duration PAUSE = Duration.ofMillis(10);
 
     private static final int END_SECONDS_MAX = 30;
@@ -34,7 +34,7 @@ final class Flow implements AutoCloseable {
         this.nanoTime = nanoTime;
     }
 
-    /** One more client, whose messages begin with this name. */
+    /** Starts another client, whose message bodies begin with the given name. */
     void add(String name, Sender sender) {
         threads.execute(() -> {
             try {
@@ -68,7 +68,7 @@ final class Flow implements AutoCloseable {
         unknown++;
     }
 
-    /** Waits until so many further messages were acknowledged; gives how many there are now. */
+    /** Waits until the given number of additional messages has been acknowledged, and returns the new total. */
     synchronized int awaitAcknowledged(int further, Duration max) throws InterruptedException {
         var wanted = acknowledged.size() + further;
         var end = nanoTime.getAsLong() + max.toNanos();
@@ -83,22 +83,22 @@ final class Flow implements AutoCloseable {
         return acknowledged.size();
     }
 
-    /** When the last message so far was acknowledged, by the clock of the flow. */
+    /** Returns the time of the most recent acknowledgment, on this object's clock. */
     synchronized long lastAcknowledgement() {
         return lastAcknowledgement;
     }
 
-    /** The texts that were acknowledged so far. */
+    /** Returns the message bodies that have been acknowledged so far. */
     synchronized Set<String> acknowledged() {
         return Set.copyOf(acknowledged);
     }
 
-    /** How many sends have failed so far, so that nobody knows whether they are stored. */
+    /** Returns the number of sends that have failed so far and therefore have an unknown outcome. */
     synchronized int unknown() {
         return unknown;
     }
 
-    /** Lets every client end what it is doing. */
+    /** Stops the clients and waits for their current sends to finish. */
     @Override
     public void close() {
         stopped.countDown();
@@ -113,12 +113,14 @@ final class Flow implements AutoCloseable {
         }
     }
 
-    /** Returns when the message was acknowledged. */
+    /** Sends one message and returns once it has been acknowledged. */
     interface Sender {
         void send(String text) throws Exception;
     }
 
-    /** Sends by the first of these clients, and by the next one when that fails. */
+    /**
+     * Returns a sender that starts with the first of the given clients and switches to the next one after a failure.
+     */
     static Sender byAnyOf(List<CmqClient> clients, String queue) {
         return new Sender() {
             private int current;

@@ -14,10 +14,10 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/** An HTTP endpoint on a free port of this machine that takes whatever is posted to it. */
+/** An HTTP endpoint on a free local port that accepts every request and records its body. */
 final class HttpReceiver implements AutoCloseable {
     static final String HOST = "127.0.0.1";
-    /** The property that lets a node push to this host. */
+    /** The property that allows a node to push to this host. */
     static final String ALLOWED = "quorummq.push.allowed.networks";
 
     private static final int NO_CONTENT = 204;
@@ -42,7 +42,7 @@ final class HttpReceiver implements AutoCloseable {
         return "http://" + HOST + ":" + server.getAddress().getPort() + "/";
     }
 
-    /** What was posted first of what nobody has asked for yet. */
+    /** Removes and returns the oldest recorded body, waiting up to the given time for one. */
     Optional<String> next(Duration wait) throws InterruptedException {
         return Optional.ofNullable(bodies.poll(wait.toMillis(), TimeUnit.MILLISECONDS));
     }

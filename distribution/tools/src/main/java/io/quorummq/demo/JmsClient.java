@@ -11,24 +11,24 @@ import java.util.Optional;
 import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
 import org.apache.qpid.jms.JmsConnectionFactory;
 
-/** One JMS client, logged in, that sends and receives texts. */
+/** A connected JMS client that sends and receives text messages. */
 final class JmsClient implements AutoCloseable {
     private final Runnable closeFactory;
     private final JMSContext context;
 
-    /** Logs in with the credential that also signs HTTP requests. */
+    /** Logs in with the same credential that signs HTTP requests. */
     private JmsClient(ConnectionFactory factory, Runnable closeFactory, Credential login) {
         this.closeFactory = closeFactory;
         this.context = factory.createContext(login.secretId(), login.secretKey());
     }
 
-    /** By the core protocol, with Artemis' own client. */
+    /** Connects over the core protocol, using the Artemis client. */
     static JmsClient core(Access access) {
         var factory = new ActiveMQConnectionFactory(access.coreUri());
         return new JmsClient(factory, factory::close, access.credential());
     }
 
-    /** By AMQP 1.0, with Qpid JMS. */
+    /** Connects over AMQP 1.0, using Qpid JMS. */
     static JmsClient amqp(Access access) {
         return new JmsClient(new JmsConnectionFactory(access.amqpUri()), () -> {}, access.credential());
     }
@@ -43,7 +43,7 @@ final class JmsClient implements AutoCloseable {
         }
     }
 
-    /** A subscriber that gets what is published to the topic from now on. */
+    /** Returns a subscriber that receives the messages published to the topic from now on. */
     JMSConsumer subscribe(String topic) {
         return context.createConsumer(context.createTopic(topic));
     }

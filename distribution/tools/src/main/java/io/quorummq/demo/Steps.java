@@ -10,14 +10,21 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/** Runs the demo's steps one after the other, and tells each with the time it took; one that takes long is told meanwhile. */
+/**
+ * Runs the demo's steps in sequence and prints each with its duration. A slow step also prints its progress while it
+ * runs.
+ */
 final class Steps {
     private final PrintWriter out;
     private final LongSupplier nanoTime;
     private final Duration period;
     private int done;
 
-    /** @param period how often a step that is not done is told */
+    /**
+     * Creates a step runner.
+     *
+     * @param period the interval between progress lines for a running step
+     */
     Steps(PrintWriter out, LongSupplier nanoTime, Duration period) {
         this.out = out;
         this.nanoTime = nanoTime;
@@ -37,7 +44,7 @@ final class Steps {
         out.flush();
     }
 
-    /** A remark to the step before. */
+    /** Prints a note on the preceding step. */
     void tell(String text) {
         out.println(" ".repeat(20) + text);
         out.flush();
@@ -47,7 +54,11 @@ final class Steps {
         return step(what, () -> what, action);
     }
 
-    /** @param state what is waited for, told while it takes long */
+    /**
+     * Runs a step and prints its outcome.
+     *
+     * @param state describes what the step is waiting for, and is printed if the step is slow
+     */
     <T> T step(String what, Supplier<String> state, Callable<T> action) throws Exception {
         var begun = nanoTime.getAsLong();
         var progress = Progress.every(period, state, now -> tell("...", begun, now));
@@ -71,7 +82,7 @@ final class Steps {
         out.flush();
     }
 
-    /** Refuses an outcome that is not the promised one. */
+    /** Fails the demo if the actual value differs from the expected one. */
     static void expect(String what, Object promised, Object found) {
         if (!Objects.equals(promised, found)) {
             throw new DemoFailure(what + ": expected '" + promised + "' but was '" + found + "'");

@@ -22,7 +22,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A node of our own, on free ports, with a home that is gone when it is closed. */
+/** A temporary node on free ports, whose instance directory is deleted when the node is closed. */
 final class TemporaryNode implements AutoCloseable {
     private final Home home;
     private final Credential credential;
@@ -34,7 +34,10 @@ final class TemporaryNode implements AutoCloseable {
         this.credential = credential;
     }
 
-    /** A home in the system's directory for temporary files, known to the log before anything logs. */
+    /**
+     * Creates an instance directory in the system's temporary directory, and passes it to the callback before anything
+     * is logged.
+     */
     static TemporaryNode make(SecureRandom random, Consumer<Home> beforeLogging) throws IOException {
         var home = Home.at(Files.createTempDirectory("quorummq-demo-"));
         var maker = new HomeMaker(Installation.ofThisProcess(), new FirstCredential(Map.of(), random));

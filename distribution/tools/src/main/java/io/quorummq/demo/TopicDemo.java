@@ -12,7 +12,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** Shows a topic: what is published once reaches a queue, a JMS subscriber and an HTTP endpoint, each by its own filter. */
+/**
+ * Demonstrates topics: a message that is published once reaches a queue, a JMS subscriber and an HTTP endpoint, each
+ * with its own filter.
+ */
 final class TopicDemo {
     private static final String TOPIC = "demo-news";
     private static final Duration LONG = Duration.ofSeconds(30);
@@ -21,7 +24,11 @@ final class TopicDemo {
     private final CmqClient cmq;
     private final String queue;
 
-    /** @param queue an empty one that is there, and will be again */
+    /**
+     * Creates the demo.
+     *
+     * @param queue an existing empty queue, which is empty again afterward
+     */
     TopicDemo(Steps steps, CmqClient cmq, String queue) {
         this.steps = steps;
         this.cmq = cmq;

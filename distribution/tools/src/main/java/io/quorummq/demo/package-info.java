@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** The whole product shown in one run, each step checked. */
+/** A demo that shows the product's features in one run and verifies each step. */
 @NullMarked
 package io.quorummq.demo;
 

@@ -8,23 +8,28 @@ import java.util.Collections;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Where the nodes are reached by each protocol, and the credential for all of them. */
+/** The endpoints of a cluster's nodes for each protocol, and the credential that is valid for all of them. */
 public record Access(List<URI> cmq, List<String> core, List<String> amqp, Credential credential) {
     /**
-     * What makes Artemis' client go on to the next node until it finds the one that leads: with reconnectAttempts it would
-     * ask for the dead one only. A call that was cut off fails after ten seconds instead of thirty, and a node that has fallen
-     * silent is given up after four to nine instead of a minute. docs/clients.md has the same.
+     * URL options that make the Artemis client try each node in turn until it finds the leader; with reconnectAttempts
+     * it would only retry the failed node. An interrupted call fails after ten seconds instead of thirty, and an
+     * unresponsive node is abandoned after four to nine seconds instead of a minute. The same options are documented in
+     * docs/clients.md.
      */
     public static final String CORE_FAILOVER = "?reconnectAttempts=0&failoverAttempts=-1"
             + "&useTopologyForLoadBalancing=false&initialConnectAttempts=100&retryInterval=50&callTimeout=10000"
             + "&clientFailureCheckPeriod=1000&connectionTTL=4000&connect-timeout-millis=1500";
 
-    /** An AMQP client that hears nothing for so long gives its node up, and is itself given up. */
+    /**
+     * The AMQP idle timeout. After this long without traffic, a client disconnects from its node, and a node from its
+     * client.
+     */
     public static final int AMQP_IDLE_MILLIS = 6_000;
 
     /**
-     * The same for Qpid JMS. Its pauses would double up to half a minute, and it would come back that much later than the
-     * leader; and it would wait for ever for a node that is lost while a transaction is begun anew.
+     * The failover URL options for Qpid JMS. By default, its reconnect delay doubles up to half a minute, so it could
+     * reconnect that long after the leader is back. It would also wait forever for a node that fails while a new
+     * transaction is being started.
      */
     public static final String AMQP_FAILOVER =
             "?failover.maxReconnectDelay=100&jms.connectTimeout=5000&jms.requestTimeout=60000"
@@ -32,8 +37,8 @@ public record Access(List<URI> cmq, List<String> core, List<String> amqp, Creden
                     + "&failover.nested.transport.connectTimeout=2000";
 
     /**
-     * The same for the client of ActiveMQ Classic, which would retry ever more rarely, take half a minute to notice a silent node, and
-     * give up a message that came for the seventh time.
+     * The failover URL options for the ActiveMQ Classic client. By default, it retries with increasing delays, takes
+     * half a minute to detect an unresponsive node, and gives up on a message at its seventh delivery.
      */
     public static final String OPENWIRE_FAILOVER =
             "?initialReconnectDelay=100&useExponentialBackOff=false&timeout=30000&nested.connectionTimeout=2000"
@@ -46,7 +51,7 @@ public record Access(List<URI> cmq, List<String> core, List<String> amqp, Creden
         amqp = List.copyOf(amqp);
     }
 
-    /** The same nodes, of which clients try this one first. */
+    /** Returns the same endpoints, rotated so that clients try the given node first. */
     public Access beginningWith(int node) {
         return new Access(turned(cmq, node), turned(core, node), turned(amqp, node), credential);
     }
@@ -57,26 +62,26 @@ public record Access(List<URI> cmq, List<String> core, List<String> amqp, Creden
         return turned;
     }
 
-    /** For Artemis' JMS client. */
+    /** Returns the connection URI for the Artemis JMS client. */
     public String coreUri() {
         return core.size() == 1
                 ? "tcp://" + core.get(0)
                 : core.stream().map(at -> "tcp://" + at).collect(Collectors.joining(",", "(", ")" + CORE_FAILOVER));
     }
 
-    /** For the JMS adapter. */
+    /** Returns the connection URI for the JMS adapter. */
     public String adapterUri() {
         return "quorummq://" + String.join(",", amqp);
     }
 
-    /** For Qpid JMS. */
+    /** Returns the connection URI for Qpid JMS. */
     public String amqpUri() {
         return amqp.stream()
                 .map(at -> "amqp://" + at)
                 .collect(Collectors.joining(",", "failover:(", ")" + AMQP_FAILOVER));
     }
 
-    /** For the JMS client of ActiveMQ Classic. */
+    /** Returns the connection URI for the ActiveMQ Classic JMS client. */
     public String openWireUri() {
         return core.stream()
                 .map(at -> "tcp://" + at)

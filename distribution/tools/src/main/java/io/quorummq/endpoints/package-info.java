@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** Where the nodes of a cluster serve each protocol. */
+/** The endpoints at which the nodes of a cluster serve each protocol. */
 @NullMarked
 package io.quorummq.endpoints;
 

@@ -7,7 +7,7 @@ import jakarta.jms.XAConnectionFactory;
 import java.lang.reflect.Proxy;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Makes connections by OpenWire, with the client library of ActiveMQ Classic, which knows only {@code javax.jms}. */
+/** Creates OpenWire connections with the ActiveMQ Classic client library, which supports only {@code javax.jms}. */
 public final class ClassicClient {
     private static final String FACTORY = "org.apache.activemq.ActiveMQConnectionFactory";
     private static final String XA_FACTORY = "org.apache.activemq.ActiveMQXAConnectionFactory";
@@ -17,14 +17,14 @@ public final class ClassicClient {
     private ClassicClient() {}
 
     /**
-     * A factory for this address, such as {@code failover:(tcp://host1:61616,tcp://host2:61616)}. Delays are sent as the library wants
-     * them, as a property.
+     * Returns a connection factory for a URI such as {@code failover:(tcp://host1:61616,tcp://host2:61616)}. Delivery
+     * delays are sent as a message property, as the library requires.
      */
     public static ConnectionFactory at(String uri) {
         return (ConnectionFactory) factory(FACTORY, uri);
     }
 
-    /** The same for distributed transactions. */
+    /** Returns an XA connection factory for the given URI. */
     public static XAConnectionFactory xaAt(String uri) {
         return (XAConnectionFactory) factory(XA_FACTORY, uri);
     }
@@ -38,15 +38,15 @@ public final class ClassicClient {
         }
     }
 
-    /** Whether this connection, session or other object is one of the library's. */
+    /** Returns whether the given connection, session or other JMS object belongs to the ActiveMQ Classic library. */
     public static boolean isOneOf(Object client) {
         return Proxy.isProxyClass(client.getClass());
     }
 
     /**
-     * Has this run whenever the connection loses its node or has found the next one.
+     * Registers a task that runs whenever the connection is interrupted or has reconnected.
      *
-     * @return false if the connection is another library's
+     * @return false if the connection belongs to another library
      */
     public static boolean onInterruption(Connection connection, Runnable interrupted) {
         if (!isOneOf(connection)) {
@@ -58,7 +58,7 @@ public final class ClassicClient {
             var kind = Class.forName(LISTENER);
             var listener =
                     Proxy.newProxyInstance(kind.getClassLoader(), new Class<?>[] {kind}, (proxy, event, details) -> {
-                        // it is also "resumed" when it connects first
+                        // The library also reports "resumed" for the initial connection.
                         var isLost = event.getName().equals("transportInterupted");
                         if (isLost || (event.getName().equals("transportResumed") && wasLost.get())) {
                             wasLost.set(true);

@@ -13,8 +13,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shows an object of one JMS API as one of the other: {@code javax.jms} and {@code jakarta.jms} differ by their package alone.
- * What goes in and comes out is shown likewise.
+ * A dynamic proxy that adapts an object between {@code javax.jms} and {@code jakarta.jms}, which differ only in their
+ * package names. Arguments and return values are adapted in the same way.
  */
 final class JakartaView implements InvocationHandler {
     private static final String JAVAX = "javax.jms.";
@@ -28,7 +28,7 @@ final class JakartaView implements InvocationHandler {
         this.shown = shown;
     }
 
-    /** The same object, if it is of neither API. */
+    /** Adapts an object to the other JMS API, or returns it unchanged if it belongs to neither. */
     static Object of(Object object) {
         if (Proxy.isProxyClass(object.getClass()) && Proxy.getInvocationHandler(object) instanceof JakartaView view) {
             return view.shown;
@@ -95,7 +95,7 @@ final class JakartaView implements InvocationHandler {
         }
     }
 
-    /** The library refuses {@code setDeliveryDelay}: its delays are a property. */
+    /** Sets the delay as a message property, because the library rejects {@code setDeliveryDelay}. */
     private void delay(Object[] arguments) throws ReflectiveOperationException {
         var kind = other(jakarta.jms.Message.class);
         for (var argument : arguments) {
@@ -116,7 +116,10 @@ final class JakartaView implements InvocationHandler {
         return object == null ? null : of(object);
     }
 
-    /** An exception of the other API, as near as it has one; what is of neither API stays as it is. */
+    /**
+     * Converts an exception to its closest equivalent in the other JMS API. An exception from neither API is returned
+     * unchanged.
+     */
     private static Throwable failure(Throwable thrown) throws ReflectiveOperationException {
         Class<?> type = thrown.getClass();
         while (type != Object.class && !isJms(type)) {

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** The client library of ActiveMQ Classic, for programs that speak JMS 3.1. */
+/** Adapts the ActiveMQ Classic client library for programs that use JMS 3.1. */
 @NullMarked
 package io.quorummq.openwire;
 

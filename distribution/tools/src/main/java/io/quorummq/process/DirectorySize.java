@@ -9,13 +9,16 @@ import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 
-/** Adds up files that another process may be deleting meanwhile; one that is gone counts nothing. */
+/**
+ * Computes the size of a directory from which another process may be deleting files concurrently. A file that
+ * disappears counts as zero bytes.
+ */
 public final class DirectorySize extends SimpleFileVisitor<Path> {
     private long bytes;
 
     private DirectorySize() {}
 
-    /** The bytes of all files in the directory and below. */
+    /** Returns the total size in bytes of all files in the directory and its subdirectories. */
     public static long of(Path directory) throws IOException {
         var size = new DirectorySize();
         Files.walkFileTree(directory, size);

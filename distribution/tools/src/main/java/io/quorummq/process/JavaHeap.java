@@ -9,14 +9,17 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
-/** The heap of a Java process of the same user, as that process's own {@code jcmd} service tells it. */
+/** Measures the heap of a Java process owned by the same user, using {@code jcmd}. */
 public record JavaHeap(long pid) {
-    /** The histogram's last line; its collection works alike with every collector, as its figures do. */
+    /**
+     * Matches the last line of the class histogram. The histogram's garbage collection and its totals work the same way
+     * with every collector.
+     */
     private static final Pattern TOTAL = Pattern.compile("(?m)^Total\\s+\\d+\\s+(\\d+)\\s*$");
 
     private static final long ANSWER_SECONDS_MAX = 120;
 
-    /** Collects the heap and tells how many bytes are left. */
+    /** Forces a garbage collection and returns the size of the live objects in bytes. */
     public long liveBytes() throws IOException, InterruptedException {
         var answer = Files.createTempFile("quorummq-heap", ".txt");
         try {
@@ -35,7 +38,7 @@ public record JavaHeap(long pid) {
         }
     }
 
-    /** The sum in an answer of {@code GC.class_histogram}. */
+    /** Extracts the total size from the output of {@code GC.class_histogram}. */
     public static long parse(long pid, String histogram) throws IOException {
         var total = TOTAL.matcher(histogram);
         if (!total.find()) {
@@ -45,7 +48,7 @@ public record JavaHeap(long pid) {
         return Long.parseLong(total.group(1));
     }
 
-    /** That of the Java that runs this, or where it has no tools, the one in the path. */
+    /** Returns the jcmd of the current Java installation or, if that has no tools, the one on the PATH. */
     private static String jcmd() {
         var own = Path.of(System.getProperty("java.home"), "bin", "jcmd");
         return Files.isExecutable(own) ? own.toString() : "jcmd";

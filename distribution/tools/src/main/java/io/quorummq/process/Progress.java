@@ -9,9 +9,9 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** While something takes long, tells every few seconds how far it is, so that nobody takes it for dead. */
+/** Reports the progress of a long operation every few seconds, so that users do not think that it has hung. */
 public final class Progress implements AutoCloseable {
-    /** On a busy machine a line may come as much later again. */
+    /** The default interval between progress lines. On a busy machine, the actual interval can be twice as long. */
     public static final Duration PERIOD = Duration.ofSeconds(5);
 
     private final Supplier<String> state;
@@ -25,7 +25,7 @@ public final class Progress implements AutoCloseable {
         this.out = out;
     }
 
-    /** Tells the state, asked anew for each line, until this is closed. */
+    /** Reports the current state at the given interval until the returned object is closed. */
     public static Progress every(Duration period, Supplier<String> state, Consumer<String> out) {
         var progress = new Progress(state, out);
         Unattended.every(progress.timer, period, progress::tell);
@@ -41,7 +41,7 @@ public final class Progress implements AutoCloseable {
         }
     }
 
-    /** No line comes after this. */
+    /** Stops reporting. No line is printed after this method returns. */
     @Override
     public synchronized void close() {
         isClosed = true;

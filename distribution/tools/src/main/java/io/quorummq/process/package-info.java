@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** Processes of this machine: what can be learnt of them, and how one tells that it is getting on. */
+/** Utilities for measuring local processes and for reporting the progress of long operations. */
 @NullMarked
 package io.quorummq.process;
 

@@ -36,7 +36,10 @@ final class BacklogOptions {
                     + " (default: 50K)")
     private @Nullable List<String> bodies;
 
-    /** Throws an IllegalArgumentException that names the option if a value is not allowed. */
+    /**
+     * Returns the backlog size. Throws an {@code IllegalArgumentException} that names the option if a value is not
+     * allowed.
+     */
     BacklogSize size() {
         if (queues < 1 || queues > QUEUES_MAX) {
             throw new IllegalArgumentException("--backlog-queues=" + queues + ", allowed: 1 to " + QUEUES_MAX);

@@ -12,15 +12,15 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What the nodes of a cluster hold while its queues are empty, by the nodes' labels.
+ * The heap and disk usage of a cluster's nodes while its queues are empty, keyed by node label.
  *
- * @param heapBytes in use after a collection
- * @param diskBytes of the data directory
+ * @param heapBytes the heap in use after a garbage collection
+ * @param diskBytes the size of the data directory
  */
 public record Baseline(Map<String, Long> heapBytes, Map<String, Long> diskBytes) {
-    /** Caches may stay filled, the newest segments of the log above all. */
+    /** Allows for caches that stay filled, in particular with the newest segments of the Raft log. */
     private static final long HEAP_SLACK = 96L << 20;
-    /** The log since the last checkpoint but one, and files that are kept to be written again. */
+    /** Allows for the Raft log since the second most recent checkpoint, and for files that are kept for reuse. */
     private static final long DISK_SLACK = 150L << 20;
 
     public Baseline {
@@ -28,7 +28,7 @@ public record Baseline(Map<String, Long> heapBytes, Map<String, Long> diskBytes)
         diskBytes = Map.copyOf(diskBytes);
     }
 
-    /** What these nodes hold now; collecting their heaps stops each for a moment. */
+    /** Measures the current usage of the given nodes. The garbage collection briefly pauses each node. */
     public static Baseline of(List<LocalNode> nodes) throws IOException, InterruptedException {
         var heaps = new TreeMap<String, Long>();
         var disks = new TreeMap<String, Long>();
@@ -39,7 +39,7 @@ public record Baseline(Map<String, Long> heapBytes, Map<String, Long> diskBytes)
         return new Baseline(heaps, disks);
     }
 
-    /** What is much more now than it was; empty if nothing is. */
+    /** Describes each value that has grown well beyond this baseline. Returns an empty list if there is none. */
     public List<String> excess(Baseline now) {
         var found = new ArrayList<String>();
         tell(found, "heap", heapBytes, now.heapBytes, HEAP_SLACK);

@@ -7,9 +7,12 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 
-/** Decides which fault strikes next: each once in a round, every round in another order. The same seed, the same order. */
+/**
+ * Selects the next fault to inject. Each fault is injected once per round, and every round has a different order. The
+ * order is determined by the seed.
+ */
 final class Nemesis {
-    /** One that strikes is followed by one, and then by two together. */
+    /** Two single faults are followed by one pair of faults. */
     private static final int PAIR_EVERY = 3;
 
     private final List<Fault> faults;
@@ -18,7 +21,12 @@ final class Nemesis {
     private final List<Fault> left = new ArrayList<>();
     private int strikes;
 
-    /** @param pairs whether two strike together at times, which no cluster bears if each takes a node away */
+    /**
+     * Creates a scheduler.
+     *
+     * @param pairs whether to sometimes inject two faults at once; a pair never has two faults that each take down
+     *     a node, since no cluster could tolerate that
+     */
     Nemesis(List<Fault> faults, boolean pairs, Random random) {
         if (faults.isEmpty()) {
             throw new IllegalArgumentException("at least one fault is required");
@@ -28,7 +36,7 @@ final class Nemesis {
         this.random = random;
     }
 
-    /** The next one. */
+    /** Returns the next fault to inject. */
     Fault next() {
         var first = draw();
         if (companions.isEmpty() || ++strikes % PAIR_EVERY != 0) {
@@ -46,7 +54,7 @@ final class Nemesis {
         return left.remove(left.size() - 1);
     }
 
-    /** Whether each fault has struck as often as every other. */
+    /** Returns whether all faults have been injected equally often. */
     boolean isRoundOver() {
         return left.isEmpty();
     }

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** How often each fault struck, and what was acknowledged meanwhile. */
+/** Counts how often each fault was injected and how many sends were acknowledged in the meantime. */
 final class Strikes {
     private final Map<String, Tally> byFault = new TreeMap<>();
 
@@ -21,12 +21,14 @@ final class Strikes {
         }
     }
 
-    /** One strike, during which so many sends were acknowledged. */
+    /** Records one injection, during which the given number of sends was acknowledged. */
     void add(String fault, long acknowledged) {
         byFault.merge(fault, new Tally(1, acknowledged), Tally::plus);
     }
 
-    /** A table in Markdown: a line for each fault, with the median and the longest silence of each protocol. */
+    /**
+     * Prints a Markdown table with a row for each fault that shows the median and the longest outage of each protocol.
+     */
     void print(PrintWriter out, List<Row> silences) {
         var protocols = Protocol.values();
         out.print("| fault | strikes | sends acknowledged |");

@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
-/** A cluster under load. */
+/** The cluster under load into which a torture run injects its faults. */
 final class StruckGround implements Ground {
     private static final Duration POLL = Duration.ofMillis(50);
 
@@ -38,14 +38,18 @@ final class StruckGround implements Ground {
         this.nanoTime = nanoTime;
     }
 
-    /** Lets this fault strike a cluster that serves; answers how many sends were acknowledged meanwhile. */
+    /**
+     * Waits until the cluster is available, injects the fault, and returns the number of sends acknowledged in the
+     * meantime.
+     */
     long struckBy(Fault next) throws Exception {
         awaitService();
         fault = next.name();
         var before = acknowledged();
         next.strike(this);
         awaitWhole();
-        brokenAt = nanoTime.getAsLong(); // what was served before all was mended says nothing
+        // Requests that were served before the fault was fully repaired do not prove recovery.
+        brokenAt = nanoTime.getAsLong();
         awaitService();
         load.healed();
         load.requireNoDeaths();
@@ -147,12 +151,15 @@ final class StruckGround implements Ground {
         notes.accept("FAILED: " + fault + ": " + limit);
     }
 
-    /** Whether any fault has told of a limit that was missed. */
+    /** Returns whether any fault has reported a limit violation. */
     boolean hasMissed() {
         return hasMissed;
     }
 
-    /** Faults know nothing of the load. */
+    /**
+     * Adapts the load's temporary clients to the interface that faults use, so that faults do not depend on the load
+     * package.
+     */
     private record LoadGuests(io.quorummq.torture.load.Guests guests) implements Guests {
         @Override
         public boolean areServed() {

@@ -27,7 +27,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Breaks a cluster of its own under load, in every way this machine allows, and judges whether it kept its promises. */
+/**
+ * The command that injects every fault that this machine supports into a temporary cluster under load, and checks that
+ * the delivery guarantees hold.
+ */
 @Command(
         name = "torture",
         description = "Run a fault-injection test. Creates a three-node cluster on this machine, sends messages to"
@@ -139,7 +142,10 @@ public final class TortureCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
-    /** Draws a seed where none is named; with CI=true in the environment no fault is left out. */
+    /**
+     * Creates the command. A seed is chosen at random if none is given. If the environment has CI=true, an unsupported
+     * fault is an error instead of being skipped.
+     */
     public TortureCommand(
             SecureRandom random, InstantSource clock, Map<String, String> environment, LongSupplier nanoTime) {
         this.random = random;

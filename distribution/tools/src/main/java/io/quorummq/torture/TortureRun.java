@@ -26,24 +26,30 @@ import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
 /**
- * One run: makes a cluster, puts load on it, has one fault after the other strike, drains the queues, and judges by what the
- * clients were told.
+ * One torture run. It creates a cluster, puts it under load, injects one fault after another, drains the queues, and
+ * checks the history that the clients recorded.
  */
 public final class TortureRun {
     private static final Duration WHOLE_MAX = Duration.ofMinutes(2);
     private static final Duration DRAIN_MAX = Duration.ofMinutes(10);
     private static final Duration DISK_BACK_MAX = Duration.ofMinutes(2);
     private static final Duration POLL = Duration.ofSeconds(1);
-    /** Disk comes back with the next one, and a log that is cut with it sends a follower for files. */
+    /**
+     * A short checkpoint interval, because each checkpoint reclaims disk space and purges the Raft log, which forces a
+     * lagging follower into a snapshot transfer.
+     */
     private static final String CHECKPOINT_SECONDS = "5";
 
-    /** Nodes that live for moments profit little from the compiler that makes the fastest code, and it takes most of the machine. */
+    /**
+     * Disables the optimizing JIT compiler, which short-lived nodes gain little from and which would use most of the
+     * machine's CPU.
+     */
     private static final String SHORT_LIVED = " -XX:TieredStopAtLevel=1";
 
-    /** One is enough to have loaded and compiled what taking over needs, as long as there is no better compiler. */
+    /** Without the optimizing compiler, one warm-up is enough to load and compile the code that a failover needs. */
     private static final int REHEARSALS = 1;
 
-    /** Until all clients have their connections. */
+    /** The time allowed for all clients to connect. */
     private static final Duration BEGINNING = Duration.ofSeconds(2);
 
     private static final Duration WARM_UP = Duration.ofSeconds(5);
@@ -56,7 +62,12 @@ public final class TortureRun {
     private final Strikes strikes = new Strikes();
     private final long begun;
 
-    /** @param secrets for what no seed may decide: credentials and free places */
+    /**
+     * Creates a run.
+     *
+     * @param secrets the randomness for values that must not depend on the seed, such as credentials, ports and
+     *     subnets
+     */
     TortureRun(
             TortureSettings settings,
             PrintWriter out,
@@ -71,7 +82,10 @@ public final class TortureRun {
         this.begun = nanoTime.getAsLong();
     }
 
-    /** Whether every promise held. If not, what was found is told, and the nodes' logs are kept. */
+    /**
+     * Runs the test and returns whether all guarantees held. If not, the findings are printed and the nodes' logs are
+     * kept.
+     */
     boolean run() throws Exception {
         tell("seed %d, faults: %s".formatted(settings.seed(), names()));
         try (var cluster = LocalCluster.create(clusterSettings(), secrets, nanoTime)) {
@@ -132,7 +146,10 @@ public final class TortureRun {
         return new Load(cluster.access(), history, load, nanoTime, clock, new SplittableRandom(settings.seed()));
     }
 
-    /** After a little load, as a node that has served nobody yet has not even loaded its classes. */
+    /**
+     * Measures the baseline after a short period of load, because a node that has not served any client has not even
+     * loaded its classes.
+     */
     private Baseline baseline(LocalCluster cluster) throws Exception {
         var history = new History(nanoTime);
         try (var load = load(cluster, history, loadSettings().withDelaysTo(1))) {
@@ -204,7 +221,10 @@ public final class TortureRun {
                 && isInTime;
     }
 
-    /** What was deleted only in a memory comes again now, and what waited for the endpoint that failed. */
+    /**
+     * Kills and restarts all nodes, then drains again. This redelivers messages that were deleted only in memory, and
+     * delivers those that were waiting for the failing push endpoint.
+     */
     private void restart(LocalCluster cluster, History history) throws Exception {
         tell("drained; killing and restarting all nodes");
         history.broken();
@@ -221,7 +241,7 @@ public final class TortureRun {
         }
     }
 
-    /** Answers whether the cluster served again after each of them. */
+    /** Injects the faults and returns whether the cluster recovered from each of them. */
     private boolean strike(StruckGround ground) throws Exception {
         var nemesis = new Nemesis(settings.faults(), settings.pairs(), new Random(settings.seed()));
         for (var rounds = 0; isTimeLeft(rounds); rounds += nemesis.isRoundOver() ? 1 : 0) {

@@ -8,20 +8,20 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * What one run does.
+ * The settings of one torture run.
  *
- * @param directory where the cluster of the run is made; nothing is there yet
- * @param seed decides of the faults' order and of all that they draw
- * @param faults those that strike, each once in every round
- * @param time no fault begins after this time; zero for as many rounds as named
- * @param rounds how often each fault strikes, where no time is named
- * @param pairs whether every third time two faults strike together
- * @param messagesPerSecond what is sent over all protocols together
- * @param outlets what is sent to
- * @param bodyLength of each message, in bytes
- * @param heap of each node, as {@code -Xmx} takes it
+ * @param directory the directory in which the cluster is created; it does not exist yet
+ * @param seed determines the order of the faults and all their random choices
+ * @param faults the faults to inject, each once per round
+ * @param time no fault is started after this time; zero to run the given number of rounds instead
+ * @param rounds how often each fault is injected, if no time is given
+ * @param pairs whether every third injection combines two faults
+ * @param messagesPerSecond the total send rate across all protocols
+ * @param outlets the kinds of destinations to send to
+ * @param bodyLength the size of each message, in bytes
+ * @param heap the heap size of each node, in the format of {@code -Xmx}
  * @param usesOptimizingCompiler whether the nodes run with the optimizing JIT compiler, as in production
- * @param electionTimeoutMillis after which a silent leader is replaced
+ * @param electionTimeoutMillis the time after which an unresponsive leader is replaced
  */
 record TortureSettings(
         Path directory,

@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.random.RandomGenerator;
 
-/** Two faults at the same time, neither of which knows of the other; only the first may take nodes away. */
+/** Injects two independent faults concurrently. Only the first may take nodes down. */
 record TwoFaults(Fault first, Fault second) implements Fault {
     @Override
     public String name() {
@@ -51,13 +51,16 @@ record TwoFaults(Fault first, Fault second) implements Fault {
         try {
             first.strike(new SharedGround(ground, mine, true));
         } finally {
-            // it mends what it broke, whatever became of the other
+            // Wait for the second fault to repair its damage, even if the first has failed.
             beside.handle((done, failure) -> failure == null).join();
         }
         beside.join();
     }
 
-    /** Random numbers of its own, so that what one fault draws does not depend on when the other does. */
+    /**
+     * One fault's view of the shared context. It has its own random generator, so that its choices do not depend on the
+     * timing of the other fault.
+     */
     private record SharedGround(Ground ground, RandomGenerator random, boolean takesNodes) implements Ground {
         @Override
         public LocalCluster cluster() {
@@ -74,7 +77,9 @@ record TwoFaults(Fault first, Fault second) implements Fault {
             ground.awaitService(max);
         }
 
-        /** Whoever took a node away knows when it comes back. */
+        /**
+         * Waits only on behalf of the fault that may take nodes down, because only that fault knows when they return.
+         */
         @Override
         public void awaitWhole() throws InterruptedException {
             if (takesNodes) {

@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** {@code quorummq torture}: a cluster, load on it, one fault after the other, and the judgement of what clients were told. */
+/**
+ * The {@code quorummq torture} command, which creates a cluster, puts it under load, injects one fault after another,
+ * and checks what the clients observed.
+ */
 @NullMarked
 package io.quorummq.torture;
 

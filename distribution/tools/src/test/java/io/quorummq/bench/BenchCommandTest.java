@@ -349,7 +349,7 @@ class BenchCommandTest {
         return line.execute(arguments);
     }
 
-    /** The report's scalar values by their path. */
+    /** Returns the report's scalar values, keyed by their path. */
     private Map<String, Object> report() throws IOException {
         var values = new HashMap<String, Object>();
         try (var json = new JsonFactory().createParser(out.toString())) {

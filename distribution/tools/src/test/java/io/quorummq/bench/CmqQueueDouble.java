@@ -10,7 +10,7 @@ import java.util.PriorityQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** One queue behind CMQ answers: first due, first out; a received message is gone. */
+/** A fake CMQ queue that delivers messages in order of their due time. Receiving a message also deletes it. */
 final class CmqQueueDouble {
     private static final String OK = "{\"code\":0,\"message\":\"\",\"requestId\":\"17\"";
     private static final String NO_MESSAGE = "{\"code\":7000,\"message\":\"(10200)no message\",\"requestId\":\"17\"}";
@@ -41,7 +41,7 @@ final class CmqQueueDouble {
         toThrottle = sends;
     }
 
-    /** Delivers every message at once, delayed or not. */
+    /** Makes the queue deliver every message immediately, even if it is delayed. */
     void deliversEarly() {
         hurries.set(true);
     }

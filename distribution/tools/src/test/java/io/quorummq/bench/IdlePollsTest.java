@@ -71,7 +71,10 @@ class IdlePollsTest {
         return NO_MESSAGE;
     }
 
-    /** The machine's clock, but settling lasts until every poll has arrived, and the next wait lets them go. */
+    /**
+     * The system clock, except that the settling wait lasts until every poll has arrived, and the next wait releases
+     * the polls.
+     */
     private final class AnsweringClock implements NanoClock {
         @Override
         public long now() {

@@ -20,7 +20,7 @@ class LoadTest {
         var load = begun(settings(OptionalDouble.of(10), OptionalLong.empty()));
         var schedule = load.schedule(0, 1);
 
-        // given a broker that answers nothing for the first second
+        // Simulate a broker that does not respond for the first second.
         clock.passes(Duration.ofSeconds(1));
         for (int number = 0; number < 10; number++) {
             load.confirmed(0, number, schedule.due(number, clock.now()));

@@ -3,7 +3,7 @@ package io.quorummq.bench;
 
 import java.time.Duration;
 
-/** A clock that moves only when it is told to or waited on. */
+/** A clock that advances only when a test advances it or waits on it. */
 final class ManualClock implements NanoClock {
     private long now;
 

@@ -8,7 +8,7 @@ import org.apache.activemq.artemis.core.server.ActiveMQServer;
 import org.apache.activemq.artemis.core.server.ActiveMQServers;
 import org.apache.activemq.artemis.core.settings.impl.AddressSettings;
 
-/** A broker that is none of ours, in memory, on a free port. */
+/** A plain in-memory Artemis broker without QuorumMQ, listening on a free port. */
 public final class PlainArtemis implements AutoCloseable {
     private final ActiveMQServer server;
 

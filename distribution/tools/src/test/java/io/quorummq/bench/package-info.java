@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** What the load generator promises about its figures. */
+/** Tests for the load generator and the accuracy of its measurements. */
 @NullMarked
 package io.quorummq.bench;
 

@@ -199,7 +199,7 @@ class CmqClientTest {
         var quick = new CmqClientSettings(4, 4, Duration.ofMillis(200), 4);
         try (var server = new CmqServerDouble(call -> never.join());
                 var client = client(server.endpoint(), quick)) {
-            // the test itself ends before a long poll would
+            // With the long-poll timeout, the test's own timeout would expire first.
             assertThat(failure(client.sendMessage("q", "a", Duration.ZERO))).isInstanceOf(CmqTransportException.class);
 
             never.complete(OK + "}");

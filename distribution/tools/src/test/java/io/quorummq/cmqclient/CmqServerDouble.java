@@ -22,13 +22,17 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Function;
 
-/** An HTTP server that refuses what is not signed as CMQ demands and answers the rest as a test says. */
+/**
+ * A fake CMQ HTTP server that rejects requests without a valid signature and responds to the others as the test
+ * specifies.
+ */
 public final class CmqServerDouble implements AutoCloseable {
-    /** The credential whose signature the double accepts. */
+    /** The credential whose signatures the server accepts. */
     public static final Credential CREDENTIAL = new Credential("AKIDtest0123456789", "secretKeyForTests");
 
     static {
-        // The server writes head and body apart: with Nagle's algorithm every answer would take 40 ms.
+        // The server writes the headers and the body separately, so with Nagle's algorithm every response would take 40
+        // ms.
         System.setProperty("sun.net.httpserver.nodelay", "true");
     }
 
@@ -39,7 +43,9 @@ public final class CmqServerDouble implements AutoCloseable {
     private final HttpSignature signature = new HttpSignature();
     private volatile int status = 200;
 
-    /** Answers each call, given its decoded parameters, with a JSON text. */
+    /**
+     * Creates a server that responds to each call with the JSON that the function returns for its decoded parameters.
+     */
     public CmqServerDouble(Function<Map<String, String>, String> answers) {
         this.answers = answers;
         try {
@@ -52,22 +58,22 @@ public final class CmqServerDouble implements AutoCloseable {
         server.start();
     }
 
-    /** Always the same answer. */
+    /** Creates a server that always returns the same response. */
     public static CmqServerDouble answering(String json) {
         return new CmqServerDouble(call -> json);
     }
 
-    /** Where it listens. */
+    /** Returns the endpoint on which the server listens. */
     public URI endpoint() {
         return URI.create("http://127.0.0.1:" + server.getAddress().getPort());
     }
 
-    /** The parameters of every call so far, in order. */
+    /** Returns the parameters of every call so far, in order. */
     public List<Map<String, String>> calls() {
         return calls;
     }
 
-    /** The parameters of the call that came last. */
+    /** Returns the parameters of the most recent call. */
     public Map<String, String> lastCall() {
         return calls.get(calls.size() - 1);
     }

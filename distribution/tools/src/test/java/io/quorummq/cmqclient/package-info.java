@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** What the CMQ client promises, against a server double that checks every signature. */
+/** Tests for the CMQ client, run against a fake server that verifies every signature. */
 @NullMarked
 package io.quorummq.cmqclient;
 

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 
-/** What somebody sees who watches the demo. */
+/** Tests the progress output of the demo. */
 final class StepsTest {
     private final StringWriter seen = new StringWriter();
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** Tests of the demo's own parts; that it comes out right is seen in the system's tests. */
+/** Unit tests for the components of the demo. The system tests verify that the demo succeeds as a whole. */
 @NullMarked
 package io.quorummq.demo;
 

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
 final class AccessTest {
-    /** So that what is tested is what users are told. */
+    /** Ensures that the tests use the same URLs that the manual gives to users. */
     @Test
     void theManualGivesTheSameAddresses() throws Exception {
         var manual = Files.readString(Path.of("..", "..", "docs", "clients.md"));

@@ -14,9 +14,15 @@ import java.util.concurrent.CompletableFuture;
 import org.eclipse.jetty.http.HttpStatus;
 import org.eclipse.jetty.server.Request;
 
-/** Has the page's actions answered like signed requests of its user: by the leader, within that user's permissions. */
+/**
+ * Executes the CMQ actions that the console calls as if they were signed requests of the logged-in user: on the leader
+ * and with that user's permissions.
+ */
 public final class ActionCalls {
-    /** None of them waits for messages, so nothing has to end when the browser goes. */
+    /**
+     * The actions that the console may call. None of them waits for messages, so nothing has to be canceled when the
+     * browser disconnects.
+     */
     private static final Set<String> ALLOWED = Set.of(
             "DescribeOverview",
             "DescribeTenants",
@@ -51,7 +57,7 @@ public final class ActionCalls {
         this.requests = requests;
     }
 
-    /** Completes with CMQ's JSON, refusals included. */
+    /** Executes an action. The future completes with the CMQ JSON response, which may be an error response. */
     CompletableFuture<byte[]> call(String action, Credential user, Map<String, String> form, Exchange exchange) {
         if (!ALLOWED.contains(action)) {
             throw new ConsoleException(HttpStatus.NOT_FOUND_404, "Unknown console API call " + action + ".");

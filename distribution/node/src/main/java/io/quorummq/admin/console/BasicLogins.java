@@ -9,11 +9,17 @@ import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.HttpStatus;
 import org.eclipse.jetty.server.Request;
 
-/** HTTP's Basic login, for programs that keep no session. It is served where the console is, and throttled together with it. */
+/**
+ * Authenticates requests with HTTP Basic authentication, for clients that keep no session. It is accepted on the same
+ * connections as the console and shares the console's login throttling.
+ */
 public record BasicLogins(Logins logins) {
     private static final String SCHEME = "Basic ";
 
-    /** Whose request this is; throws {@link ConsoleException} if nobody's. */
+    /**
+     * Returns the credential that authenticates the request, or throws {@link ConsoleException} if authentication
+     * fails.
+     */
     public Credential userOf(Request request) {
         var site = Site.of(request);
         if (!site.isPrivate()) {

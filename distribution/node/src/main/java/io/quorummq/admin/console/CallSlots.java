@@ -6,8 +6,9 @@ import java.util.Map;
 import org.eclipse.jetty.http.HttpStatus;
 
 /**
- * Limits the console calls in progress. A user gets another slot only while holding less than a third as many as are free, so one
- * user holds at most a quarter of them, and several users together still leave slots for the next.
+ * Limits the number of concurrent console calls. A user gets another slot only while holding fewer than a third of the
+ * number of free slots. One user therefore holds at most a quarter of all slots, and several users together still leave
+ * slots for another user.
  */
 final class CallSlots {
     private static final int SLOTS = 64;
@@ -16,7 +17,10 @@ final class CallSlots {
     private final Map<String, Integer> heldByUser = new HashMap<>();
     private int free = SLOTS;
 
-    /** Throws {@link ConsoleException} if the user gets no slot. Otherwise the caller must {@link #release} it. */
+    /**
+     * Acquires a slot, which the caller must {@link #release}. Throws {@link ConsoleException} if no slot is available
+     * to the user.
+     */
     synchronized void acquire(String user) {
         var held = heldByUser.getOrDefault(user, 0);
         if (held * FREE_PER_HELD >= free) {

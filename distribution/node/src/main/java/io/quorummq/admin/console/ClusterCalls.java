@@ -15,7 +15,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.eclipse.jetty.http.HttpStatus;
 
-/** What the page asks of the cluster itself: how its nodes are and, for administrators, who may use it. */
+/**
+ * Implements the console calls that concern the cluster itself: node status and, for administrators, user management.
+ */
 public final class ClusterCalls {
     private static final long ANSWER_SECONDS_MAX = 15;
 
@@ -23,7 +25,12 @@ public final class ClusterCalls {
     private final boolean hasPermissions;
     private final SecureRandom random;
 
-    /** @param hasPermissions whether {@code broker.xml} has {@code <security-settings>}, which roles are named in */
+    /**
+     * Creates the handler for cluster calls.
+     *
+     * @param hasPermissions whether {@code broker.xml} has {@code <security-settings>}, which grant permissions to
+     *     roles
+     */
     public ClusterCalls(
             Function<ClusterRequest, CompletableFuture<byte[]>> cluster, boolean hasPermissions, SecureRandom random) {
         this.cluster = cluster;
@@ -35,7 +42,7 @@ public final class ClusterCalls {
         return ask(ClusterRequest.of(ClusterRequest.STATUS));
     }
 
-    /** What the page may know of a credential: never a key. */
+    /** Returns the properties of a credential that the console may display. Keys are never included. */
     Map<String, Object> describe(Credential user) {
         return Map.of(
                 "user",
@@ -61,7 +68,7 @@ public final class ClusterCalls {
         });
     }
 
-    /** Answers the key that it has made, this once. */
+    /** Creates a user. The response contains the generated key; the console never returns it again. */
     CompletableFuture<byte[]> addUser(Credential by, String user, String roles, String tenant) {
         var made = Credential.generate(random);
         var id = user.isEmpty() ? made.secretId() : user;

@@ -29,9 +29,12 @@ import org.eclipse.jetty.util.Callback;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What stands at which path of the console. It works on threads of its own, so that health and metrics never wait for it. */
+/**
+ * Routes the web console's HTTP requests to static files and API calls. It uses its own thread pool, so that health and
+ * metrics requests never wait for the console.
+ */
 public final class Console implements Request.Handler, AutoCloseable {
-    /** Of its page. */
+    /** The URL path of the console page. */
     public static final String PATH = "/console/";
 
     private static final Logger LOG = LoggerFactory.getLogger(Console.class);
@@ -39,7 +42,10 @@ public final class Console implements Request.Handler, AutoCloseable {
     private static final byte[] DONE = "{}".getBytes(UTF_8);
     private static final int THREADS = 4;
 
-    /** More than both ports have connections, so that the requests of one client cannot fill the queue. */
+    /**
+     * The capacity of the task queue. It exceeds the combined connection limit of both ports, so that the requests of
+     * one client cannot fill the queue.
+     */
     private static final int WAITING_MAX = 2048;
 
     private static final int LOGIN_BYTES_MAX = 4 << 10;
@@ -58,7 +64,12 @@ public final class Console implements Request.Handler, AutoCloseable {
             new LinkedBlockingQueue<>(WAITING_MAX),
             new DaemonThreads("console"));
 
-    /** @param clusterId keeps apart the cookies of two clusters that are reached by one host name */
+    /**
+     * Creates the console.
+     *
+     * @param clusterId used in the cookie name, to distinguish two clusters that are reached through the same host
+     *     name
+     */
     public Console(UUID clusterId, Logins logins, ActionCalls actions, ClusterCalls cluster) {
         this.cookieName = "quorummq-" + Integer.toHexString(clusterId.hashCode());
         this.logins = logins;
@@ -66,7 +77,7 @@ public final class Console implements Request.Handler, AutoCloseable {
         this.cluster = cluster;
     }
 
-    /** Answers what is the console's; false for any other path. */
+    /** Handles a request for a console path; returns false for any other path. */
     @Override
     public boolean handle(Request request, Response response, Callback callback) {
         var path = Request.getPathInContext(request);
@@ -115,7 +126,10 @@ public final class Console implements Request.Handler, AutoCloseable {
                 .thenApply(set -> DONE);
     }
 
-    /** Large bodies are read from those alone who have logged in, and few at a time. */
+    /**
+     * Acquires a call slot, then reads the request body and executes the call. Large bodies are thus read only from
+     * logged-in users, and only a few at a time.
+     */
     private CompletableFuture<byte[]> admit(String call, Credential user, Exchange exchange) {
         calls.acquire(user.secretId());
         Request.addCompletionListener(exchange.request(), failure -> calls.release(user.secretId()));

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.admin.console;
 
-/** A request that is refused, with its HTTP status and a sentence for the person at the browser. */
+/** Thrown to reject a console request. It carries the HTTP status and an error message to show to the user. */
 public final class ConsoleException extends RuntimeException {
     private final int status;
 

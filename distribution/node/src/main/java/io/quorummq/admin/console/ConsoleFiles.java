@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.eclipse.jetty.http.HttpStatus;
 
-/** The page's files, from the class path. */
+/** Loads the console's static files from the class path. */
 final class ConsoleFiles {
     private static final Pattern OWN = Pattern.compile("([a-z]+/)?[a-z-]+\\.(html|js|css|svg)");
     private static final String UPLOT = "/META-INF/resources/webjars/uplot/1.6.30/dist/";
@@ -18,7 +18,11 @@ final class ConsoleFiles {
 
     private ConsoleFiles() {}
 
-    /** @param name below the console's path */
+    /**
+     * Returns the contents of a static file.
+     *
+     * @param name the file's path relative to the console's URL path
+     */
     static byte[] read(String name) {
         var resource = LIBRARIES.getOrDefault(name, "/console/" + name);
         try (var file = OWN.matcher(name).matches() ? ConsoleFiles.class.getResourceAsStream(resource) : null) {

@@ -20,7 +20,7 @@ import org.eclipse.jetty.util.Promise;
 import org.eclipse.jetty.util.thread.Invocable.InvocationType;
 import org.jspecify.annotations.Nullable;
 
-/** One request to the console and its answer, as HTTP has them. No thread waits for the network. */
+/** An HTTP request to the console together with its response. All network I/O is non-blocking. */
 record Exchange(Request request, Response response, Callback callback, String cookieName) {
     private static final int PARAMETERS_MAX = 256;
     private static final String POLICY = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self';"
@@ -41,7 +41,7 @@ record Exchange(Request request, Response response, Callback callback, String co
         }
     }
 
-    /** The parameters in the body. */
+    /** Reads the form parameters from the request body. */
     CompletableFuture<Map<String, String>> form(int bytesMax) {
         if (request.getLength() > bytesMax) {
             throw new ConsoleException(
@@ -64,7 +64,7 @@ record Exchange(Request request, Response response, Callback callback, String co
         });
     }
 
-    /** Empty when the browser has none. */
+    /** Returns the session token from the cookie, or an empty string if the browser sent none. */
     String token() {
         return Request.getCookies(request).stream()
                 .filter(cookie -> cookie.getName().equals(cookieName))
@@ -73,7 +73,7 @@ record Exchange(Request request, Response response, Callback callback, String co
                 .orElse("");
     }
 
-    /** An empty one has the browser forget it. */
+    /** Sets the session cookie. An empty token deletes the cookie. */
     void setToken(String token) {
         Response.addCookie(
                 response,

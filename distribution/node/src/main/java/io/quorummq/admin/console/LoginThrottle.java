@@ -10,14 +10,17 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Bounds how fast keys can be guessed. It counts by address, so that nobody can lock a user out from elsewhere. */
+/**
+ * Limits the rate of failed logins to slow down key guessing. Failures are counted per client address, so that an
+ * attacker cannot lock out a user who connects from another address.
+ */
 final class LoginThrottle {
     private static final Duration WINDOW = Duration.ofMinutes(1);
     private static final int FAILURES_OF_USER_MAX = 5;
     private static final int FAILURES_OF_ADDRESS_MAX = 30;
     private static final int ADDRESSES_MAX = 1000;
 
-    /** Stands for all addresses that do not fit into the table. */
+    /** The shared entry for all addresses that do not fit into the table. */
     private static final String OTHER_ADDRESSES = "";
 
     private final InstantSource clock;
@@ -28,7 +31,10 @@ final class LoginThrottle {
         this.clock = clock;
     }
 
-    /** An attempt counts as failed until it has {@link #succeeded}: many at once get no more than one after the other. */
+    /**
+     * Returns whether a login attempt is allowed. The attempt counts as failed until {@link #succeeded} is called, so
+     * concurrent attempts are subject to the same limit as sequential ones.
+     */
     synchronized boolean allows(String address, String user) {
         var now = clock.instant();
         if (!now.isBefore(windowEnd) || now.plus(WINDOW).isBefore(windowEnd)) {
@@ -47,8 +53,8 @@ final class LoginThrottle {
     }
 
     /**
-     * For an existing user whom {@link #allows} has rejected: applies only the limit for that user. Many users share an address behind
-     * a proxy or a tunnel, and failures under other names must not lock them out.
+     * Applies only the per-user limit to an existing user whom {@link #allows} has rejected. Many users share an
+     * address behind a proxy or a tunnel, and failures under other names must not lock them out.
      */
     synchronized boolean allowsExisting(String address, String user) {
         var failed = failedUsersByAddress.computeIfAbsent(tracked(address), first -> new ArrayList<>());

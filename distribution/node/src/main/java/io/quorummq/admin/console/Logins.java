@@ -15,7 +15,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.eclipse.jetty.http.HttpStatus;
 
-/** Gives a token for a credential's key, and tells whose a token is for as long as its session and that key last. */
+/**
+ * Authenticates console users. It issues a session token in exchange for a credential's key, and resolves the token to
+ * its user as long as both the session and that key remain valid.
+ */
 public final class Logins {
 
     private static final int TOKEN_BYTES = 32;
@@ -46,7 +49,7 @@ public final class Logins {
         refusals = new Refusals("Console login", clock);
     }
 
-    /** Completes with the token. */
+    /** Verifies the password and starts a session. The future completes with the session token. */
     CompletableFuture<String> logIn(String user, String password, String address) {
         var key = check(user, password, address);
         var bytes = new byte[TOKEN_BYTES];
@@ -57,13 +60,16 @@ public final class Logins {
                 .thenApply(begun -> token);
     }
 
-    /** Without a session. */
+    /** Verifies the password and returns the credential without starting a session. */
     Credential userWith(String user, String password, String address) {
         check(user, password, address);
         return credentials.find(user).orElseThrow(Logins::wrongLogin);
     }
 
-    /** Answers the stored key that fits. The refusal does not say whether the user exists; the log does. */
+    /**
+     * Returns the stored key that matches the password. The error sent to the client does not reveal whether the user
+     * exists; the log entry does.
+     */
     private String check(String user, String password, String address) {
         var keys = credentials.find(user).map(Credential::keys).orElse(List.of());
         var isThrottled = !throttle.allows(address, OneLine.of(user, USER_CHARACTERS_MAX));
@@ -88,7 +94,7 @@ public final class Logins {
         return new ConsoleException(HttpStatus.TOO_MANY_REQUESTS_429, "Too many failed logins. Try again in a minute.");
     }
 
-    /** The credential as it is now, so that a change of roles counts at once. */
+    /** Returns the current credential of the token's user, so that role changes take effect immediately. */
     CompletableFuture<Credential> userOf(String token) {
         if (token.length() != 2 * TOKEN_BYTES) {
             throw noSession();

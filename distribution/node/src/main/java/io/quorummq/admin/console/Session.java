@@ -10,10 +10,11 @@ import java.time.Instant;
 import java.util.HexFormat;
 
 /**
- * A login as the nodes keep it. The browser has a random token, which tells nothing of the key; the nodes have its hash, which logs
- * nobody in.
+ * A console session as stored by the nodes. The browser holds a random token that reveals nothing about the key. The
+ * nodes store only its hash, which cannot be used to log in.
  *
- * @param keyProof tells who has the token by which key of the credential it was got
+ * @param keyProof a hash of the token and the key, which identifies the key used to log in but can be checked only
+ *     with the token
  */
 public record Session(String id, String user, Instant end, String keyProof) {
     private static final int FIELDS = 4;
@@ -26,7 +27,7 @@ public record Session(String id, String user, Instant end, String keyProof) {
         return sha256(token);
     }
 
-    /** Reads a {@link #line}; throws {@link IllegalArgumentException} for anything else. */
+    /** Parses the result of {@link #line}; throws {@link IllegalArgumentException} for any other input. */
     public static Session parse(String line) {
         var fields = line.split(" ", -1);
         if (fields.length < FIELDS) {
@@ -35,7 +36,7 @@ public record Session(String id, String user, Instant end, String keyProof) {
         return new Session(fields[0], fields[1], Instant.ofEpochMilli(Long.parseLong(fields[2])), fields[3]);
     }
 
-    /** As it is stored. */
+    /** Returns the stored form of this session. */
     public String line() {
         return String.join(" ", id, user, Long.toString(end.toEpochMilli()), keyProof);
     }

@@ -4,14 +4,20 @@ package io.quorummq.admin.console;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Where all nodes find the sessions. Futures complete on any thread, which must not be kept. */
+/**
+ * Stores console sessions so that all nodes can look them up. The returned futures may complete on any thread, which
+ * callers must not block.
+ */
 public interface SessionStore {
-    /** Completes when it can be found. */
+    /** Stores a session. The future completes once the session can be looked up. */
     CompletableFuture<Void> begin(Session session);
 
-    /** May answer one whose time is over; fails when nobody can tell. */
+    /**
+     * Looks up a session, which may have expired. The future fails if it cannot be determined whether the session
+     * exists.
+     */
     CompletableFuture<Optional<Session>> find(String id);
 
-    /** Fails when it may still be valid. */
+    /** Ends a session. If the future fails, the session may still be valid. */
     CompletableFuture<Void> end(String id);
 }

@@ -11,17 +11,20 @@ import org.eclipse.jetty.server.Request;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a browser has reached the console, and whether it is served that way.
+ * Describes how a browser connected to the console, and checks whether the console may be served over that connection.
  *
- * @param host the Host header
+ * @param host the value of the Host header
  */
 record Site(boolean isTls, InetAddress client, String host) {
-    /** Never looked up: a name that somebody else's DNS points at this machine is not this site. */
+    /**
+     * Matches loopback host names. Names are never resolved, because a name that a third party's DNS points at this
+     * machine must not be trusted (DNS rebinding).
+     */
     private static final Pattern LOOPBACK = Pattern.compile("(?i)(localhost|127(\\.\\d{1,3}){3}|\\[::1])(:\\d{1,5})?");
 
     static Site of(Request request) {
         var connection = request.getConnectionMetaData();
-        // Of the connection: a request can claim any scheme in its first line.
+        // Check the connection itself, because a client can claim any scheme in the request line.
         var isTls = connection.getConnection().getEndPoint().isSecure();
         return new Site(
                 isTls,
@@ -29,7 +32,10 @@ record Site(boolean isTls, InetAddress client, String host) {
                 Objects.requireNonNullElse(request.getHeaders().get(HttpHeader.HOST), ""));
     }
 
-    /** Keys and messages do not cross a network in the clear. With TLS, Jetty holds the host against the certificate. */
+    /**
+     * Returns whether the connection uses TLS or loopback, so that keys and messages never cross a network in
+     * plaintext. With TLS, Jetty validates the host name against the certificate.
+     */
     boolean isPrivate() {
         return isTls || (client.isLoopbackAddress() && LOOPBACK.matcher(host).matches());
     }
@@ -44,7 +50,10 @@ record Site(boolean isTls, InetAddress client, String host) {
         }
     }
 
-    /** SameSite is not enough: to a cookie, other ports and sibling domains are the same site. */
+    /**
+     * Rejects cross-origin requests. SameSite is not sufficient, because cookies treat other ports and sibling domains
+     * as the same site.
+     */
     void requireOwn(@Nullable String origin) {
         var own = (isTls ? "https://" : "http://") + host;
         if (!own.equalsIgnoreCase(origin)) {

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** The web console: its pages, who may see them, and the calls that they make. */
+/** The web console: its static files, authentication and API calls. */
 @NullMarked
 package io.quorummq.admin.console;
 

@@ -60,7 +60,7 @@ final class LoginsTest {
         }
     }
 
-    /** A Basic login has no session. */
+    /** A session store that supports no operation, because Basic authentication uses no session. */
     private static final class NoSessions implements SessionStore {
         @Override
         public CompletableFuture<Void> begin(Session session) {

@@ -7,9 +7,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The configuration of a node, which is changed before it starts. */
+/** Edits the broker.xml of a node before the node is started. */
 public record BrokerXml(Path home) {
-    /** Replaces all that the pattern finds, which must be something. */
+    /** Replaces all matches of the pattern. Fails if that does not change the file. */
     public void replace(String pattern, String replacement) throws IOException {
         var file = home.resolve("etc/broker.xml");
         var text = Files.readString(file, UTF_8);

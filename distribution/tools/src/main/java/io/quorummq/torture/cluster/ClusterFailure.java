@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.torture.cluster;
 
-/** The cluster did not become what it was waited for, or could not be made. */
+/** Thrown when a test cluster cannot be created or does not reach an expected state. */
 public final class ClusterFailure extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -7,16 +7,17 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What a cluster is to be like.
+ * The settings of a local test cluster.
  *
- * @param installation what its nodes run
- * @param directory where all its files will be; must be empty if it exists, and is gone when the cluster is closed
- * @param nodes how many there are
- * @param needs what will be done to it
- * @param javaOptions further options for the Java of each node
- * @param properties what each node is started with, as {@code run -Dkey=value}
- * @param diskMegabytes the size of each node's disk, where it has one of its own
- * @param isLogShown whether the log of the nodes goes to stderr too
+ * @param installation the QuorumMQ installation that the nodes run
+ * @param directory the directory for all of the cluster's files; it must be empty if it exists, and is deleted when
+ *     the cluster is closed
+ * @param nodes the number of nodes
+ * @param needs the machine capabilities that the planned faults require
+ * @param javaOptions additional JVM options for each node
+ * @param properties the properties that each node is started with, as {@code run -Dkey=value}
+ * @param diskMegabytes the size of each node's disk, if nodes have dedicated disks
+ * @param isLogShown whether the nodes' logs are also written to stderr
  */
 public record ClusterSettings(
         Installation installation,
@@ -40,42 +41,42 @@ public record ClusterSettings(
         }
     }
 
-    /** Three processes with the product's defaults. */
+    /** Returns the settings for three nodes with the default configuration. */
     public static ClusterSettings plain(Installation installation, Path directory) {
         return new ClusterSettings(installation, directory, NODES, Set.of(), "", Map.of(), DISK_MEGABYTES, false);
     }
 
-    /** The same, of so many nodes. */
+    /** Returns a copy with the given number of nodes. */
     public ClusterSettings withNodes(int number) {
         return new ClusterSettings(
                 installation, directory, number, needs, javaOptions, properties, diskMegabytes, isLogShown);
     }
 
-    /** The same, to which this can be done. */
+    /** Returns a copy with the given required capabilities. */
     public ClusterSettings withNeeds(Set<Need> more) {
         return new ClusterSettings(
                 installation, directory, nodes, more, javaOptions, properties, diskMegabytes, isLogShown);
     }
 
-    /** The same, each of whose nodes runs with these options of Java. */
+    /** Returns a copy with the given JVM options for each node. */
     public ClusterSettings withJavaOptions(String options) {
         return new ClusterSettings(
                 installation, directory, nodes, needs, options, properties, diskMegabytes, isLogShown);
     }
 
-    /** The same, each of whose nodes is started with these properties. */
+    /** Returns a copy with the given startup properties for each node. */
     public ClusterSettings withProperties(Map<String, String> others) {
         return new ClusterSettings(
                 installation, directory, nodes, needs, javaOptions, others, diskMegabytes, isLogShown);
     }
 
-    /** The same, with disks of this size. */
+    /** Returns a copy with the given disk size. */
     public ClusterSettings withDisksOf(int megabytes) {
         return new ClusterSettings(
                 installation, directory, nodes, needs, javaOptions, properties, megabytes, isLogShown);
     }
 
-    /** The same, whose log is shown or not. */
+    /** Returns a copy that does or does not write the nodes' logs to stderr. */
     public ClusterSettings withLogShown(boolean isShown) {
         return new ClusterSettings(
                 installation, directory, nodes, needs, javaOptions, properties, diskMegabytes, isShown);

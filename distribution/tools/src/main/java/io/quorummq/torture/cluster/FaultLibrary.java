@@ -6,17 +6,20 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** The small library that stands between a node and its disk, compiled on this machine for one run. */
+/**
+ * A small native library that intercepts a node's disk calls to inject faults. It is compiled on this machine for each
+ * run.
+ */
 record FaultLibrary(Path file) {
     private static final String COMPILER = "cc";
     private static final String SOURCE = "faults.c";
 
-    /** Why this machine cannot make it; empty if it can. */
+    /** Returns why this machine cannot build the library, or empty if it can. */
     static Optional<String> missing() {
         return Need.missingProgram(COMPILER);
     }
 
-    /** Compiled into this directory. */
+    /** Compiles the library into the given directory. */
     static FaultLibrary compile(Path directory) throws IOException {
         var source = directory.resolve(SOURCE);
         try (var resource = FaultLibrary.class.getResourceAsStream(SOURCE)) {

@@ -11,14 +11,17 @@ import java.util.Arrays;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
-/** Looks for ports of this machine that nobody uses. */
+/** Finds unused ports on this machine. */
 public final class FreePorts {
     private static final int PORT_MAX = 65_535;
     private static final int TRIES_MAX = 1000;
 
     private FreePorts() {}
 
-    /** An offset at which every port of this many nodes, each one higher than those of the one before, is free now. */
+    /**
+     * Returns a port offset at which all ports of the given number of nodes are currently free. Each node's ports are
+     * one higher than those of the previous node.
+     */
     public static int offset(int nodes, RandomGenerator random) throws IOException {
         var highest = usual().max().orElseThrow();
         for (int i = 0; i < TRIES_MAX; i++) {
@@ -34,7 +37,7 @@ public final class FreePorts {
         return Arrays.stream(Port.values()).mapToInt(Port::usual);
     }
 
-    /** Whether that is so at this offset. */
+    /** Returns whether all ports of the given number of nodes are free at the given offset. */
     public static boolean areFree(int offset, int nodes) throws IOException {
         var held = new ArrayList<ServerSocket>();
         try {

@@ -30,13 +30,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Nodes, usually three, in processes of their own on this machine, made and run by the commands that a user would take. Whatever happens to
- * this process short of {@code kill -9}, nothing of it is left: processes, namespaces, mounts, files.
+ * A cluster of nodes, usually three, that run as separate processes on this machine and are created and started with
+ * the same commands that a user would run. Unless this process is ended with {@code kill -9}, all processes,
+ * namespaces, mounts and files are cleaned up.
  */
 public final class LocalCluster implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LocalCluster.class);
     private static final String LOOPBACK = "127.0.0.1";
-    /** Where all nodes have their addresses, and this machine for them. */
+    /** The networks that contain the IP addresses of all nodes, and the addresses at which they reach this machine. */
     public static final String NETWORKS = LOOPBACK + "," + LocalNetwork.ALL;
 
     private final ClusterSettings settings;
@@ -44,7 +45,7 @@ public final class LocalCluster implements AutoCloseable {
     private final SecureRandom random;
     private final Waiting waiting;
     private final List<LocalNode> nodes = new ArrayList<>();
-    /** What has to be closed, the last one made first. */
+    /** The resources to close, in reverse order of creation. */
     private final Deque<AutoCloseable> made = new ArrayDeque<>();
 
     private final Thread atExit = new Thread(this::closeAll, "close-cluster");
@@ -56,7 +57,7 @@ public final class LocalCluster implements AutoCloseable {
         this.waiting = new Waiting(nanoTime);
     }
 
-    /** Makes the instances, and what the machine has to have for them; starts none of them. */
+    /** Creates the instance directories and the system resources that they need, without starting any node. */
     public static LocalCluster create(ClusterSettings settings, SecureRandom random, LongSupplier nanoTime)
             throws IOException, InterruptedException {
         for (var need : settings.needs()) {
@@ -133,7 +134,7 @@ public final class LocalCluster implements AutoCloseable {
         return new LocalNode(home, host, portOffset, new NodeParts(network, disk, sync, clock), commands);
     }
 
-    /** Beside what every new home speaks. */
+    /** Enables OpenWire in addition to the default protocols of a new instance. */
     private static void speakOpenWire(Path brokerXml) throws IOException {
         var text = Files.readString(brokerXml);
         Files.writeString(brokerXml, text.replace("protocols=CORE,AMQP;", "protocols=CORE,AMQP,OPENWIRE;"));
@@ -151,17 +152,20 @@ public final class LocalCluster implements AutoCloseable {
         return settings.directory().resolve("cluster");
     }
 
-    /** All of them, n1 first. */
+    /** Returns all nodes, starting with n1. */
     public List<LocalNode> nodes() {
         return List.copyOf(nodes);
     }
 
-    /** What it was made to be. */
+    /** Returns the settings that the cluster was created with. */
     public ClusterSettings settings() {
         return settings;
     }
 
-    /** To be called before a start: how often each follower then leads on scratch files, which takes seconds of a processor each time. */
+    /**
+     * Sets how many warm-ups each follower runs, in which it acts as a leader on scratch files. Each takes seconds of
+     * CPU time. Must be called before the nodes are started.
+     */
     public void rehearse(int times) throws IOException {
         for (var node : nodes) {
             new BrokerXml(node.home())
@@ -171,7 +175,7 @@ public final class LocalCluster implements AutoCloseable {
         }
     }
 
-    /** Starts those that do not run; waits for nothing. */
+    /** Starts all nodes that are not running, without waiting for them. */
     public void startAll() throws IOException {
         for (var node : nodes) {
             if (!node.isAlive()) {
@@ -180,7 +184,7 @@ public final class LocalCluster implements AutoCloseable {
         }
     }
 
-    /** From now on all nodes together have so much of one processor, until they have all again. */
+    /** Limits all nodes together to the given number of CPUs, until the limit is removed. */
     public synchronized void limitProcessors(double processors) throws IOException {
         made.push(ProcessorLimit.of(
                 processors, nodes.stream().flatMap(LocalNode::processes).toList()));
@@ -191,27 +195,30 @@ public final class LocalCluster implements AutoCloseable {
         made.pop().close();
     }
 
-    /** Kills all at once, as when the power fails but the disks do not. */
+    /** Kills all nodes at once, as in a power failure that does not affect the disks. */
     public void killAll() {
         nodes.parallelStream().forEach(LocalNode::kill);
     }
 
-    /** The one that says that its broker is active. */
+    /** Returns the node that reports an active broker, if any. */
     public Optional<LocalNode> leader() {
         return nodes.stream().filter(LocalNode::isLeader).findFirst();
     }
 
-    /** Those that run and do not lead. */
+    /** Returns the running nodes that are not the leader. */
     public List<LocalNode> followers() {
         return nodes.stream().filter(node -> node.isAlive() && !node.isLeader()).toList();
     }
 
-    /** Waits until one leads whose broker serves. */
+    /** Waits until there is a leader with an active broker. */
     public LocalNode awaitLeader(Duration max) throws InterruptedException {
         return await(max, node -> true, "there is no leader");
     }
 
-    /** Waits until one leads that is not this one, which may believe that it does. */
+    /**
+     * Waits until a node other than the given one is the leader. The given node may still believe that it is the
+     * leader.
+     */
     public LocalNode awaitOtherLeader(LocalNode before, Duration max) throws InterruptedException {
         return await(max, node -> node != before, "no other node has replaced " + before.label() + " as the leader");
     }
@@ -226,7 +233,10 @@ public final class LocalCluster implements AutoCloseable {
                 .orElseThrow(() -> failure(otherwise + " after " + max.toSeconds() + " s"));
     }
 
-    /** Waits until all nodes serve, one of them leads, and the others have caught up; fails at once if a process has ended. */
+    /**
+     * Waits until all nodes are ready, one of them is the leader, and the others have caught up. Fails immediately if a
+     * process has exited.
+     */
     public void awaitWhole(Duration max) throws InterruptedException {
         if (!waiting.until(max, () -> !areAlive() || isWhole())) {
             throw failure("the cluster is not healthy after " + max.toSeconds() + " s");
@@ -236,7 +246,10 @@ public final class LocalCluster implements AutoCloseable {
         }
     }
 
-    /** The same on a machine of unknown speed: waits on for as long as a node gets any further. */
+    /**
+     * Waits until all nodes are ready and have caught up with a leader, for as long as any node makes progress.
+     * Suitable for a machine of unknown speed.
+     */
     public void awaitStarted(Duration stillMax) throws InterruptedException {
         if (!waiting.whileChanging(stillMax, this::stages, () -> !areAlive() || isWhole())) {
             throw failure("no node made progress for " + stillMax.toSeconds() + " s");
@@ -251,7 +264,7 @@ public final class LocalCluster implements AutoCloseable {
         nodes.forEach(LocalNode::requireAlive);
     }
 
-    /** One line for each node that has ever run out of memory, even if it was restarted since. */
+    /** Returns one line for each node that has ever run out of memory, even if it has been restarted since. */
     public List<String> outOfMemoryErrors() {
         return nodes.stream()
                 .flatMap(node ->
@@ -259,7 +272,7 @@ public final class LocalCluster implements AutoCloseable {
                 .toList();
     }
 
-    /** How far each node is, in words. */
+    /** Describes the startup stage of each node. */
     public String stages() {
         return nodes.stream().map(node -> node.label() + " " + node.stage()).collect(Collectors.joining(", "));
     }
@@ -277,12 +290,12 @@ public final class LocalCluster implements AutoCloseable {
         return new ClusterFailure(what + ":\n" + lastWords());
     }
 
-    /** The end of what all nodes printed and logged. */
+    /** Returns the last lines of every node's output and log. */
     public String lastWords() {
         return nodes.stream().map(LocalNode::lastWords).collect(Collectors.joining("\n"));
     }
 
-    /** How clients reach it. */
+    /** Returns the endpoints and the credential with which clients reach the cluster. */
     public Access access() {
         return new Access(
                 nodes.stream()
@@ -293,7 +306,7 @@ public final class LocalCluster implements AutoCloseable {
                 credential);
     }
 
-    /** A client of one node's own CMQ endpoint. */
+    /** Returns a client for the CMQ endpoint of the given node. */
     public CmqClient cmq(LocalNode node) {
         return new CmqClient(
                 URI.create("http://" + node.at(Port.CMQ)),
@@ -303,12 +316,12 @@ public final class LocalCluster implements AutoCloseable {
                 random);
     }
 
-    /** Runs one of the commands of an instance to its end. */
+    /** Runs a CLI command on the given node's instance directory and waits for it to exit. */
     public Outcome command(LocalNode by, String... words) throws IOException, InterruptedException {
         return by.command(words);
     }
 
-    /** Copies what the nodes printed and logged into a directory, which is made. */
+    /** Copies the nodes' output and logs to the given directory, creating it if necessary. */
     public void keepLogs(Path directory) throws IOException {
         Files.createDirectories(directory);
         for (var node : nodes) {
@@ -319,7 +332,7 @@ public final class LocalCluster implements AutoCloseable {
         }
     }
 
-    /** Kills what runs, and removes what was made; what cannot be removed is logged. */
+    /** Kills all processes and removes all created resources. Resources that cannot be removed are logged. */
     @Override
     public void close() {
         closeAll();

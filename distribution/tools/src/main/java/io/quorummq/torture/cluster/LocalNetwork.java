@@ -16,15 +16,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A network in this machine: a namespace for each node, all on one bridge, on which the machine itself has an address too. Names
- * carry this process' id and something drawn by lot; the addresses are of 198.18.0.0/15, which is set aside for tests.
+ * A virtual network on this machine, with one network namespace per node. All are attached to a bridge, on which the
+ * host also has an IP address. Names contain this process's ID and a random suffix, and addresses come from
+ * 198.18.0.0/15, which is reserved for testing.
  */
 final class LocalNetwork implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LocalNetwork.class);
-    /** As each node calls its end of the wire. */
+    /** The name of the network interface inside each node's namespace. */
     static final String INTERFACE = "eth0";
 
-    /** Where all addresses are drawn from, that of the machine itself included. */
+    /** The range from which all IP addresses are chosen, including that of the host. */
     static final String ALL = "198.18.0.0/15";
 
     private static final int TRIES_MAX = 100;
@@ -42,9 +43,9 @@ final class LocalNetwork implements AutoCloseable {
         this.name = name;
     }
 
-    /** With a namespace for each of so many nodes. */
+    /** Creates a network with a namespace for each of the given number of nodes. */
     static LocalNetwork create(int count, RandomGenerator random) throws IOException {
-        // an interface's name has 15 characters at most, a process' id up to 7
+        // An interface name has at most 15 characters, and a process ID has up to 7.
         var drawn = Integer.toString(random.nextInt(RADIX, DRAWN_MAX), RADIX);
         var network = new LocalNetwork("q" + ProcessHandle.current().pid() + drawn);
         try {
@@ -75,7 +76,8 @@ final class LocalNetwork implements AutoCloseable {
 
     private void attach(String namespace, String address) throws IOException {
         make(List.of("ip", "netns", "add", namespace), List.of("ip", "netns", "delete", namespace));
-        // its end here is deleted by name: the namespace itself lives on as long as a connection in it does
+        // Delete the host end of the veth pair explicitly, because the namespace lives on as long as any connection in
+        // it does.
         make(
                 List.of("ip", "link", "add", namespace, "type", "veth", "peer", "name", INTERFACE, "netns", namespace),
                 List.of("ip", "link", "delete", namespace));
@@ -85,7 +87,10 @@ final class LocalNetwork implements AutoCloseable {
         ip("-n", namespace, "link", "set", INTERFACE, "up");
     }
 
-    /** Another run may take the same one at the same moment: then both see it, and draw again. */
+    /**
+     * Claims a random free subnet. If another run claims the same one concurrently, both detect the conflict and try
+     * again.
+     */
     private Subnet takeSubnet(RandomGenerator random) throws IOException {
         for (int i = 0; i < TRIES_MAX; i++) {
             var subnet = new Subnet(random.nextInt(2), random.nextInt(1 << 8), random.nextInt(SUBNET) * SUBNET);
@@ -123,7 +128,7 @@ final class LocalNetwork implements AutoCloseable {
         return List.copyOf(nodes);
     }
 
-    /** What cannot be undone is logged and left; the rest is undone. */
+    /** Removes the network. A step that cannot be undone is logged, and the remaining steps are still undone. */
     @Override
     public void close() {
         while (!undo.isEmpty()) {
@@ -136,7 +141,7 @@ final class LocalNetwork implements AutoCloseable {
         }
     }
 
-    /** Sixteen addresses. */
+    /** A subnet of sixteen IP addresses. */
     private record Subnet(int second, int third, int first) {
         String address(int number) {
             return "198." + (18 + second) + "." + third + "." + (first + number);

@@ -21,10 +21,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** One node of the cluster: an instance directory, and the process that runs it, again and again. */
+/**
+ * One node of a local cluster: an instance directory and the process that runs it, which can be restarted repeatedly.
+ */
 public final class LocalNode {
     private static final int ANSWER_MILLIS_MAX = 1000;
-    /** The metrics of thousands of queues take a while on a busy machine. */
+    /** Scraping the metrics of thousands of queues is slow on a busy machine. */
     private static final int METRICS_MILLIS_MAX = 15_000;
 
     private static final Duration STOP_MAX = Duration.ofSeconds(30);
@@ -48,22 +50,22 @@ public final class LocalNode {
         this.out = home.directory().resolveSibling(label() + ".out");
     }
 
-    /** As the cluster calls it: n1, n2 or n3. */
+    /** Returns the node's name in the cluster, such as n1, n2 or n3. */
     public String label() {
         return home.directory().getFileName().toString();
     }
 
-    /** Its instance directory. */
+    /** Returns the node's instance directory. */
     public Path home() {
         return home.directory();
     }
 
-    /** Where its messages are. */
+    /** Returns the node's data directory. */
     public Path data() {
         return home.data();
     }
 
-    /** Starts the process and does not wait for anything. */
+    /** Starts the process without waiting for it to become ready. */
     public void start() throws IOException {
         if (isAlive()) {
             throw new IllegalStateException(label() + " is already running");
@@ -71,7 +73,7 @@ public final class LocalNode {
         process = commands.run(home, host, parts, Redirect.appendTo(out.toFile()));
     }
 
-    /** As {@code kill -9}; returns when the process is gone. */
+    /** Kills the process like {@code kill -9} and waits until it has exited. */
     public void kill() {
         var running = process;
         if (running != null) {
@@ -79,22 +81,22 @@ public final class LocalNode {
         }
     }
 
-    /** As {@code kill}: asks it to stop, does not wait. */
+    /** Asks the process to stop, like {@code kill}, without waiting. */
     public void terminate() {
         started().terminate();
     }
 
-    /** Stops it at once, without a warning: its clock goes on, it does not. */
+    /** Suspends the process without warning, while time continues to pass. */
     public void pause() throws IOException {
         started().pause();
     }
 
-    /** Lets it go on, after a pause. */
+    /** Resumes the process after a pause. */
     public void resume() throws IOException {
         started().resume();
     }
 
-    /** Waits for the process to end; fails if it does not. Gives the exit code. */
+    /** Waits for the process to exit and returns its exit code. Fails if it does not exit in time. */
     public int awaitEnd(Duration max) throws InterruptedException {
         return started()
                 .awaitEnd(max)
@@ -102,7 +104,7 @@ public final class LocalNode {
                         new ClusterFailure(label() + " did not exit within " + max.toSeconds() + " s: " + lastWords()));
     }
 
-    /** As {@code kill}, and as {@code kill -9} if that takes too long. */
+    /** Stops the process like {@code kill}, and falls back to {@code kill -9} if that takes too long. */
     public void stop() {
         if (!isAlive()) {
             return;
@@ -118,13 +120,13 @@ public final class LocalNode {
         kill();
     }
 
-    /** Whether its process runs, or is paused. */
+    /** Returns whether the process is running or paused. */
     public boolean isAlive() {
         var running = process;
         return running != null && running.isAlive();
     }
 
-    /** Fails if its process has exited. */
+    /** Fails if the process has exited. */
     public void requireAlive() {
         if (!isAlive()) {
             throw new ClusterFailure(
@@ -132,40 +134,40 @@ public final class LocalNode {
         }
     }
 
-    /** The first line in which any of its processes reported an OutOfMemoryError. */
+    /** Returns the first line in which any process of this node reported an OutOfMemoryError. */
     public Optional<String> outOfMemoryError() {
         return said().lines()
                 .filter(line -> line.contains(OutOfMemoryError.class.getName()))
                 .findFirst();
     }
 
-    /** Of the process that ended last; nothing while one runs. */
+    /** Returns the exit code of the most recent process, or empty while it is running. */
     public OptionalInt exitCode() {
         var ended = process;
         return ended == null ? OptionalInt.empty() : ended.exitCode();
     }
 
-    /** Of its process, and of all that this has started. */
+    /** Returns the IDs of the process and all its descendants. */
     Stream<Long> processes() {
         return started().pids();
     }
 
-    /** Of its process. */
+    /** Returns the ID of the process. */
     public long pid() {
         return started().pid();
     }
 
-    /** Whether it says that its broker is active; not so if it does not answer. */
+    /** Returns whether the node reports an active broker. Returns false if it does not respond. */
     public boolean isLeader() {
         return isSo("leader");
     }
 
-    /** Whether it says that it serves clients; not so if it does not answer. */
+    /** Returns whether the node reports that it is ready for clients. Returns false if it does not respond. */
     public boolean isReady() {
         return isSo("ready");
     }
 
-    /** Whether it leads, and its followers have nearly everything that it has. */
+    /** Returns whether the node is the leader and its followers have nearly caught up. */
     public boolean isFollowedClosely() {
         try {
             return isLeader() && metric("quorummq_raft_lag_entries{") <= LAG_ENTRIES_MAX;
@@ -174,7 +176,7 @@ public final class LocalNode {
         }
     }
 
-    /** How far it is with its start, in words. */
+    /** Describes the node's startup stage. */
     String stage() {
         if (!isAlive()) {
             return "has exited";
@@ -199,7 +201,7 @@ public final class LocalNode {
         }
     }
 
-    /** The sum of all lines of its metrics that begin so. */
+    /** Returns the sum of all metric lines that start with the given prefix. */
     public double metric(String beginning) throws IOException {
         try (var body = ask("/metrics", METRICS_MILLIS_MAX).getInputStream()) {
             return new String(body.readAllBytes(), UTF_8)
@@ -220,42 +222,48 @@ public final class LocalNode {
         throw new IllegalStateException(url + " is not an HTTP URL");
     }
 
-    /** Host and port of one of its endpoints. */
+    /** Returns the host and port of one of the node's endpoints. */
     public String at(Port port) {
         return host + ":" + (port.usual() + portOffset);
     }
 
-    /** The same, for a socket. */
+    /** Returns the socket address of one of the node's endpoints. */
     public InetSocketAddress socketAddress(Port port) {
         return new InetSocketAddress(host, port.usual() + portOffset);
     }
 
-    /** Runs one of the commands of its instance to its end, where the node is: cut off with it, if it is. */
+    /**
+     * Runs a CLI command on the node's instance directory and waits for it to exit. The command runs in the node's
+     * network namespace, so a partition affects it too.
+     */
     public Outcome command(String... words) throws IOException, InterruptedException {
         return commands.outcome(home, parts, List.of(words));
     }
 
-    /** How it is connected to the others. */
+    /** Returns the controls for the node's network. */
     public NodeNetwork network() {
         return NodeParts.present(parts.network(), Need.NETWORK);
     }
 
-    /** Where its data lie. */
+    /** Returns the controls for the node's data disk. */
     public NodeDisk disk() {
         return NodeParts.present(parts.disk(), Need.DISKS);
     }
 
-    /** How it reaches its disk. */
+    /** Returns the controls for the node's fsync calls. */
     public NodeSync sync() {
         return NodeParts.present(parts.sync(), Need.SYNC);
     }
 
-    /** What it takes for the time of day. */
+    /** Returns the controls for the node's wall clock. */
     public NodeClock clock() {
         return NodeParts.present(parts.clock(), Need.CLOCK);
     }
 
-    /** The end of what it printed, its log included unless that is shown, for whoever has to find out why something failed. */
+    /**
+     * Returns the last lines of the node's output, for diagnosing failures. The output includes the log, unless that is
+     * written to stderr.
+     */
     public String lastWords() {
         var state = !isAlive() ? " (exited: " + exitCode() + ")" : started().isPaused() ? " (paused)" : " (running)";
         var lines = said().lines().toList();
@@ -264,7 +272,7 @@ public final class LocalNode {
                 .collect(Collectors.joining("\n", "--- " + label() + state + "\n", "\n"));
     }
 
-    /** All that it has printed, its log included unless that is shown. */
+    /** Returns the node's complete output, which includes the log unless that is written to stderr. */
     public String said() {
         try {
             return Files.exists(out) ? Files.readString(out, UTF_8) : "";
@@ -273,7 +281,7 @@ public final class LocalNode {
         }
     }
 
-    /** What it printed and logged, for keeping. */
+    /** Returns the node's output and log files, so that they can be preserved. */
     List<Path> logs() throws IOException {
         var all = new ArrayList<Path>();
         if (Files.exists(out)) {

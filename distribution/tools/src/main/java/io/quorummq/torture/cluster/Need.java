@@ -6,37 +6,37 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** What a fault needs of the machine that it is done on. */
+/** A capability that a fault requires of the machine on which it is injected. */
 public enum Need {
-    /** A network namespace for each node, to cut it off. */
+    /** A network namespace for each node, for network partitions. */
     NETWORK {
         @Override
         public Optional<String> missing() {
             return NodeNetwork.missing();
         }
     },
-    /** A file system of its own for each node, in a file, to fill it and to break it. */
+    /** A dedicated file-backed file system for each node, which can be filled or made to fail. */
     DISKS {
         @Override
         public Optional<String> missing() {
             return NodeDisk.missing();
         }
     },
-    /** A library between each node and the system, to slow down or fail its fsyncs. */
+    /** A preloaded library in each node that delays or fails its fsync calls. */
     SYNC {
         @Override
         public Optional<String> missing() {
             return NodeSync.missing();
         }
     },
-    /** A wall clock for each node, to set it. */
+    /** An adjustable wall clock for each node. */
     CLOCK {
         @Override
         public Optional<String> missing() {
             return NodeClock.missing();
         }
     },
-    /** A limit on what the nodes have of the processors. */
+    /** A limit on the CPU time available to the nodes. */
     PROCESSORS {
         @Override
         public Optional<String> missing() {
@@ -44,14 +44,14 @@ public enum Need {
         }
     };
 
-    /** Why this machine cannot do it, in words for the user; empty if it can. */
+    /** Returns a user-readable reason why this machine lacks the capability, or empty if it has it. */
     public abstract Optional<String> missing();
 
     static boolean isRoot() {
         return "root".equals(System.getProperty("user.name"));
     }
 
-    /** The first of these programs that is not installed. */
+    /** Returns a message that names the first of the given programs that is not installed, if any. */
     static Optional<String> missingProgram(String... names) {
         return List.of(names).stream()
                 .filter(name -> Tool.find(name).isEmpty())

@@ -10,9 +10,12 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 
-/** The wall clock of one node, which is set forward and back while it runs; its monotonic clock stays. By libfaketime. */
+/**
+ * The wall clock of one node, which can be moved forward and backward with libfaketime while the node runs. The
+ * monotonic clock is not affected.
+ */
 public final class NodeClock {
-    /** Re-read by the process once a second. */
+    /** The process rereads the offset once per second. */
     private static final Duration SEEN_AFTER_MAX = Duration.ofSeconds(1);
 
     private final Path file;
@@ -40,7 +43,7 @@ public final class NodeClock {
         }
     }
 
-    /** What makes a process go by this clock. */
+    /** Returns the environment variables that make a process use this clock. */
     Map<String, String> environment() {
         return Map.of(
                 "LD_PRELOAD",
@@ -51,14 +54,14 @@ public final class NodeClock {
                 Long.toString(SEEN_AFTER_MAX.toSeconds()),
                 "FAKETIME_DONT_FAKE_MONOTONIC",
                 "1",
-                // with it the waits of Java return at once
+                // If this fix is enabled, timed waits in Java return immediately.
                 "FAKETIME_FORCE_MONOTONIC_FIX",
                 "0",
                 "NO_FAKE_STAT",
                 "1");
     }
 
-    /** A moment from now on it is so much ahead of the machine's. */
+    /** Sets how far the node's clock is ahead of the machine's. The change takes effect after a short delay. */
     public void set(Duration ahead) throws IOException {
         var next = file.resolveSibling(file.getFileName() + ".next");
         Files.writeString(next, "%+d".formatted(ahead.toSeconds()));

@@ -13,10 +13,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Runs the product's command line as a user would, in processes of their own, without what this process' environment sets. */
+/**
+ * Runs QuorumMQ CLI commands in separate processes, as a user would, without inheriting this process's QuorumMQ
+ * environment variables.
+ */
 final class NodeCommands implements AutoCloseable {
     private static final String PREFIX = "QUORUMMQ_";
-    /** What the user may set for everything. */
+    /** The only QuorumMQ variable that child processes inherit from the user. */
     private static final String DEBUG = "QUORUMMQ_DEBUG";
 
     private static final Duration COMMAND_MAX = Duration.ofMinutes(5);
@@ -26,13 +29,13 @@ final class NodeCommands implements AutoCloseable {
     private final List<NodeProcess> running = new ArrayList<>();
     private boolean isClosed;
 
-    /** Everything is done with this credential. */
+    /** Creates a runner that uses the given credential for all commands. */
     NodeCommands(ClusterSettings settings, Credential credential) {
         this.settings = settings;
         this.credential = credential;
     }
 
-    /** Makes the instances. */
+    /** Creates the instance directories. */
     void create(List<String> words) throws IOException, InterruptedException {
         var command = new ArrayList<String>();
         command.add(launcherOfInstallation().toString());
@@ -48,7 +51,7 @@ final class NodeCommands implements AutoCloseable {
         return settings.installation().directory().resolve("bin").resolve("quorummq");
     }
 
-    /** Starts a node that is to listen at a host. */
+    /** Starts a node that listens on the given host. */
     NodeProcess run(Home home, String host, NodeParts parts, Redirect out) throws IOException {
         var command = new ArrayList<String>();
         command.add(home.launcher().toString());
@@ -61,7 +64,7 @@ final class NodeCommands implements AutoCloseable {
         return started(builder.redirectOutput(out).redirectError(settings.isLogShown() ? Redirect.INHERIT : out));
     }
 
-    /** Runs one of the commands of an instance to its end. */
+    /** Runs a CLI command on an instance directory and waits for it to exit. */
     Outcome outcome(Home home, NodeParts parts, List<String> words) throws IOException, InterruptedException {
         var command = new ArrayList<String>();
         command.add(home.launcher().toString());
@@ -98,7 +101,10 @@ final class NodeCommands implements AutoCloseable {
         return process;
     }
 
-    /** Kills all that it has started, and starts nothing more: who is interrupted may not have noticed yet. */
+    /**
+     * Kills all started processes and rejects further starts, because an interrupted thread may not have noticed the
+     * shutdown yet.
+     */
     @Override
     public synchronized void close() {
         isClosed = true;

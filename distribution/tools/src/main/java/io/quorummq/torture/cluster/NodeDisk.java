@@ -15,17 +15,21 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 
 /**
- * The disk of one node's data: a small ext4 file system in a file, which can really be filled, broken, and lose its power. Needs root.
+ * The data disk of one node: a small file-backed ext4 file system that can be filled, made to fail, or subjected to a
+ * power failure. Requires root.
  */
 public final class NodeDisk implements AutoCloseable {
     private static final int MEGABYTE = 1 << 20;
     private static final int SECTOR = 512;
-    /** The node may be quicker than whoever takes all that is free. */
+    /**
+     * The space that is filled by writing instead of being allocated at once, because the node may use some of the free
+     * space first.
+     */
     private static final long LEFT_TO_WRITE = 16L * MEGABYTE;
 
     private static final int BUSY_TRIES_MAX = 50;
     private static final int BUSY_MILLIS = 100;
-    /** EXT4_IOC_SHUTDOWN with a flag that says: not even the journal is written. */
+    /** Calls EXT4_IOC_SHUTDOWN with the flag that prevents even the journal from being flushed. */
     private static final String CUT_POWER =
             "open(my $disk, '<', $ARGV[0]) or die $!; my $how = pack('I', 2); ioctl($disk, 0x8004587D, $how) or die $!";
 
@@ -37,7 +41,7 @@ public final class NodeDisk implements AutoCloseable {
         this.data = data;
     }
 
-    /** Why this machine cannot give one; empty if it can. */
+    /** Returns why this machine cannot provide such a disk, or empty if it can. */
     static Optional<String> missing() {
         if (!Need.isRoot()) {
             return Optional.of("mounting disks requires root");
@@ -47,7 +51,10 @@ public final class NodeDisk implements AutoCloseable {
                         "mkfs.ext4", "mount", "umount", "findmnt", "fallocate", "cp", "rm", "perl"));
     }
 
-    /** Puts a disk of this size, in a file that is made, over a data directory; what is in there is on the disk then. */
+    /**
+     * Creates a disk image of the given size and mounts it over a data directory, moving the directory's contents onto
+     * the disk.
+     */
     static NodeDisk over(Path data, Path image, int megabytes) throws IOException {
         try (var file = new RandomAccessFile(image.toFile(), "rw")) {
             file.setLength((long) megabytes * MEGABYTE);
@@ -74,7 +81,10 @@ public final class NodeDisk implements AutoCloseable {
         Tool.run("mount", "-o", "loop,errors=remount-ro", image.toString(), data.toString());
     }
 
-    /** Takes all room, to the last byte: nearly all at once, then big pieces, then what is left of a block at the end. */
+    /**
+     * Fills the disk to the last byte: most of it in one allocation, then with large writes, and finally the remainder
+     * of the last block.
+     */
     public void fill() throws IOException {
         take(freeBytes() - LEFT_TO_WRITE);
         for (int piece : new int[] {MEGABYTE, SECTOR}) {
@@ -92,12 +102,12 @@ public final class NodeDisk implements AutoCloseable {
         }
     }
 
-    /** Takes room until about this many bytes are left. */
+    /** Fills the disk until about the given number of bytes is free. */
     public void fillUntil(long freeBytes) throws IOException {
         take(freeBytes() - freeBytes);
     }
 
-    /** Has the file system set them aside, which writes nothing. */
+    /** Allocates the given number of bytes without writing them. */
     private void take(long bytes) throws IOException {
         if (bytes > 0) {
             var taken = Files.exists(filler()) ? Files.size(filler()) : 0;
@@ -105,12 +115,12 @@ public final class NodeDisk implements AutoCloseable {
         }
     }
 
-    /** What is left for whoever writes. */
+    /** Returns the number of bytes still available for writing. */
     public long freeBytes() {
         return data.toFile().getUsableSpace();
     }
 
-    /** Gives back the room that was taken. */
+    /** Frees the space that was used to fill the disk. */
     public void makeRoom() throws IOException {
         Files.deleteIfExists(filler());
     }
@@ -120,26 +130,26 @@ public final class NodeDisk implements AutoCloseable {
     }
 
     /**
-     * What was not fsynced is gone, and everything fails from now on, as when the power goes. The process is to be killed next, then the
-     * disk put back by {@link #remount}.
+     * Simulates a power failure: data that was not fsynced is lost, and all further I/O fails. The caller must then
+     * kill the process and restore the disk with {@link #remount}.
      */
     public void powerCut() throws IOException {
         Tool.run("perl", "-e", CUT_POWER, data.toString());
     }
 
-    /** As if the disk broke: from now on every write fails. It is well again after {@link #remount}. */
+    /** Simulates a disk failure, so that every write fails until {@link #remount} is called. */
     public void fail() throws IOException {
         var device = Path.of(Tool.run("findmnt", "-n", "-o", "SOURCE", data.toString()));
         Files.writeString(Path.of("/sys/fs/ext4/" + device.getFileName() + "/trigger_fs_error"), "as a test wants it");
     }
 
-    /** Takes the disk out and puts it back with what is durable on it; no process may have a file open there. */
+    /** Unmounts and remounts the disk, which keeps only its durable contents. No process may have a file open on it. */
     public void remount() throws IOException, InterruptedException {
         unmount();
         mount();
     }
 
-    /** A process that was killed may hold its files for a moment. */
+    /** Unmounts the disk with retries, because a killed process may keep its files open for a moment. */
     private void unmount() throws IOException, InterruptedException {
         for (int tries = 1; ; tries++) {
             try {
@@ -154,7 +164,7 @@ public final class NodeDisk implements AutoCloseable {
         }
     }
 
-    /** Takes the disk out for good; if somebody still has files open there, as soon as they are closed. */
+    /** Unmounts the disk permanently. If files are still open on it, that happens as soon as they are closed. */
     @Override
     public void close() throws IOException {
         Tool.run("umount", "--lazy", data.toString());

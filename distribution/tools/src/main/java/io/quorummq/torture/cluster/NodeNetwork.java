@@ -7,13 +7,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What one node has of the network: a namespace of its own, with an address. What is cut is cut by its own packet filter; clients,
- * which are on the machine itself, still reach it.
+ * The network of one node: a dedicated namespace with an IP address. Partitions are implemented with the node's own
+ * packet filter, and clients, which run on the host, can still reach a partitioned node.
  */
 public final class NodeNetwork {
     private static final int PERCENT_MAX = 100;
 
-    /** What is cut and what gets lost lie in tables of their own: two faults at a time mend each their own. */
+    /**
+     * Partitions and packet loss use separate tables, so that two concurrent faults can each remove their own rules.
+     */
     private static final String CUTS = "filter";
 
     private static final String LOSSES = "mangle";
@@ -56,46 +58,46 @@ public final class NodeNetwork {
                 : Optional.of("this system does not allow creating network namespaces and filtering packets in them");
     }
 
-    /** No other node hears it, and it hears no other node. */
+    /** Drops all packets between this node and the other nodes, in both directions. */
     public void cutOff() throws IOException {
         dropIncoming();
         dropOutgoing();
     }
 
-    /** It hears no other node; the others hear it. */
+    /** Drops packets from the other nodes, which still receive this node's packets. */
     public void dropIncoming() throws IOException {
         for (var other : others) {
             cut("-A", "INPUT", "-s", other, "-j", "DROP");
         }
     }
 
-    /** No other node hears it; it hears the others. */
+    /** Drops packets to the other nodes, whose packets this node still receives. */
     public void dropOutgoing() throws IOException {
         for (var other : others) {
             cut("-A", "OUTPUT", "-d", other, "-j", "DROP");
         }
     }
 
-    /** These two do not hear each other; each one hears the third. */
+    /** Drops all packets between this node and the given one. Both can still communicate with the third node. */
     public void cutOffFrom(LocalNode other) throws IOException {
         var there = other.network().address;
         cut("-A", "INPUT", "-s", there, "-j", "DROP");
         cut("-A", "OUTPUT", "-d", there, "-j", "DROP");
     }
 
-    /** Nobody hears it, and it hears nobody, clients included; nobody is told. */
+    /** Silently drops all packets to and from this node, including those of clients. */
     public void fallSilent() throws IOException {
         cut("-A", "INPUT", "-i", LocalNetwork.INTERFACE, "-j", "DROP");
         cut("-A", "OUTPUT", "-o", LocalNetwork.INTERFACE, "-j", "DROP");
     }
 
-    /** The same between it and a client that connects from this port. */
+    /** Silently drops all packets between this node and the client that connects from the given port. */
     public void loseClient(int port) throws IOException {
         cut("-A", "INPUT", "-p", "tcp", "--sport", Integer.toString(port), "-j", "DROP");
         cut("-A", "OUTPUT", "-p", "tcp", "--dport", Integer.toString(port), "-j", "DROP");
     }
 
-    /** Loses so many of a hundred packets that come to it, from nodes and clients alike, drawn by lot. */
+    /** Randomly drops the given percentage of incoming packets, from both nodes and clients. */
     public void loss(int percent) throws IOException {
         if (percent < 1 || percent > PERCENT_MAX) {
             throw new IllegalArgumentException("invalid packet loss: " + percent + " %");
@@ -117,12 +119,12 @@ public final class NodeNetwork {
                 "DROP");
     }
 
-    /** Nothing gets lost any more; what is cut stays so. */
+    /** Ends the random packet loss. Partitions remain in effect. */
     public void endLoss() throws IOException {
         iptables(LOSSES, "-F");
     }
 
-    /** Nothing is cut any more; what gets lost still does. */
+    /** Removes all partitions. Random packet loss remains in effect. */
     public void heal() throws IOException {
         cut("-F");
     }
@@ -144,8 +146,9 @@ public final class NodeNetwork {
     }
 
     /**
-     * What a command begins with that is to run there. It becomes the command, so that the process keeps its id; and unlike
-     * {@code ip netns exec} it leaves the mounts alone: a copy of them would keep another node's disk mounted.
+     * Returns the command prefix that runs a command in this namespace. The prefix program is replaced by the command,
+     * so the process keeps its ID. Unlike {@code ip netns exec}, it does not copy the mounts, which would keep another
+     * node's disk mounted.
      */
     List<String> inside() {
         return List.of(Tool.find("nsenter").orElseThrow().toString(), "--net=/run/netns/" + namespace);

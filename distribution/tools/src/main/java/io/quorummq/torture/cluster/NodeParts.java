@@ -10,7 +10,9 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** What stands between one node and the machine, as far as the cluster was made with it. */
+/**
+ * The fault-injection layers between one node and the machine. Each is present only if the cluster was created with it.
+ */
 record NodeParts(
         @Nullable NodeNetwork network,
         @Nullable NodeDisk disk,
@@ -18,7 +20,7 @@ record NodeParts(
         @Nullable NodeClock clock) {
     private static final String PRELOAD = "LD_PRELOAD";
 
-    /** What the node's process is started with in its environment. */
+    /** Returns the environment variables for the node's process. */
     Map<String, String> environment() {
         var all = new HashMap<String, String>();
         Stream.of(
@@ -32,14 +34,14 @@ record NodeParts(
         return all;
     }
 
-    /** A command as it is run where the node runs. */
+    /** Wraps a command so that it runs in the node's network namespace. */
     List<String> inside(List<String> command) {
         var whole = new ArrayList<>(network == null ? List.<String>of() : network.inside());
         whole.addAll(command);
         return whole;
     }
 
-    /** What is there, if the cluster was made with it. */
+    /** Returns the given layer, or fails if the cluster was created without it. */
     static <T> T present(@Nullable T part, Need need) {
         if (part == null) {
             throw new IllegalStateException("this cluster was created without " + need);

@@ -7,34 +7,34 @@ import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** A process that runs a node, or one of its commands, and what can be done to it. */
+/** Controls the process of a node or of one of its CLI commands. */
 public final class NodeProcess {
     private final Process process;
     private volatile boolean isPaused;
 
-    /** A process that was just started. */
+    /** Wraps a process that has just been started. */
     public NodeProcess(Process process) {
         this.process = process;
     }
 
-    /** As {@code kill -9}, of all that it has started too; returns when it is gone. */
+    /** Kills the process and its descendants like {@code kill -9}, and waits until it has exited. */
     public void kill() {
         process.descendants().forEach(ProcessHandle::destroyForcibly);
         process.destroyForcibly().onExit().join();
     }
 
-    /** As {@code kill}: asks it to stop, does not wait. */
+    /** Asks the process to stop, like {@code kill}, without waiting. */
     public void terminate() {
         process.destroy();
     }
 
-    /** Stops it at once, without a warning: its clock goes on, it does not. */
+    /** Suspends the process without warning, while time continues to pass. */
     public void pause() throws IOException {
         signal("STOP");
         isPaused = true;
     }
 
-    /** Lets it go on, after a pause. */
+    /** Resumes the process after a pause. */
     public void resume() throws IOException {
         signal("CONT");
         isPaused = false;
@@ -48,28 +48,30 @@ public final class NodeProcess {
         return isPaused;
     }
 
-    /** Waits for it to end, and gives its exit code; nothing if it goes on for longer than this. */
+    /**
+     * Waits for the process to exit and returns its exit code, or empty if it is still running after the given time.
+     */
     public OptionalInt awaitEnd(Duration max) throws InterruptedException {
         process.waitFor(max.toMillis(), TimeUnit.MILLISECONDS);
         return exitCode();
     }
 
-    /** Whether it runs, or is paused. */
+    /** Returns whether the process is running or paused. */
     public boolean isAlive() {
         return process.isAlive();
     }
 
-    /** Nothing while it runs. */
+    /** Returns the exit code, or empty while the process is running. */
     public OptionalInt exitCode() {
         return process.isAlive() ? OptionalInt.empty() : OptionalInt.of(process.exitValue());
     }
 
-    /** Of the process itself. */
+    /** Returns the ID of the process. */
     public long pid() {
         return process.pid();
     }
 
-    /** Of the process, and of all that it has started. */
+    /** Returns the IDs of the process and all its descendants. */
     Stream<Long> pids() {
         return Stream.concat(Stream.of(process.toHandle()), process.descendants())
                 .map(ProcessHandle::pid);

@@ -12,27 +12,30 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The fsyncs of one node: made slow, or to fail, while it runs; and the moment of its vote, at which its power is cut. The process looks
- * at each call for what is ordered.
+ * Injects fsync faults into a running node: it can delay fsync calls, make one fail, or cut the power right after the
+ * node has voted. The process checks for control files on each call.
  */
 public final class NodeSync {
     private final FaultLibrary library;
     private final Path data;
     private final Path orders;
 
-    /** For the files below one node's data directory; orders and library lie in the other one, which is made. */
+    /**
+     * Creates the controls for the files under a node's data directory. The control files and the library are placed in
+     * {@code directory}, which is created.
+     */
     NodeSync(Path directory, Path data) throws IOException {
         this.data = data.toRealPath();
         this.orders = Files.createDirectories(directory).toRealPath();
         this.library = FaultLibrary.compile(orders);
     }
 
-    /** Why this machine cannot do it; empty if it can. */
+    /** Returns why this machine cannot inject these faults, or empty if it can. */
     static Optional<String> missing() {
         return FaultLibrary.missing();
     }
 
-    /** What puts the library between a process and the system. */
+    /** Returns the environment variables that preload the library into a process. */
     Map<String, String> environment() {
         return Map.of(
                 "LD_PRELOAD", library.file().toString(),
@@ -40,32 +43,35 @@ public final class NodeSync {
                 "TORTURE_ORDERS", orders.toString());
     }
 
-    /** From now on each fsync takes so much longer. */
+    /** Makes each subsequent fsync take longer by the given time. */
     public void slow(Duration more) throws IOException {
         order("delay", Long.toString(NANOSECONDS.toMicros(more.toNanos())));
     }
 
-    /** The next fsync of the Raft log fails as if the disk had an error; only that one. */
+    /** Makes the next fsync of the Raft log, and only that one, fail with a disk error. */
     public void failOnce() throws IOException {
         order("fail", "");
     }
 
-    /** Whether a failure that was ordered is still to come. */
+    /** Returns whether a requested fsync failure is still pending. */
     public boolean isToFail() {
         return Files.exists(orders.resolve("fail"));
     }
 
-    /** The power of its disk, which must be one of its own, is cut so long after the next change of its vote; only once. */
+    /**
+     * Cuts the power to the node's disk once, the given time after its vote next changes. The node must have a
+     * dedicated disk.
+     */
     public void cutPowerAfterVote(Duration later) throws IOException {
         order("cut", Long.toString(NANOSECONDS.toMicros(later.toNanos())));
     }
 
-    /** Whether a power cut that was ordered is still to come. */
+    /** Returns whether a requested power cut is still pending. */
     public boolean isPowerToBeCut() {
         return Files.exists(orders.resolve("cut"));
     }
 
-    /** All is as the disk makes it. */
+    /** Removes all injected faults. */
     public void normal() throws IOException {
         Files.deleteIfExists(orders.resolve("cut"));
         Files.deleteIfExists(orders.resolve("delay"));

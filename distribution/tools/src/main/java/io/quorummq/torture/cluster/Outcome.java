@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.torture.cluster;
 
-/** How a command ended, and what it said. */
+/** The exit code and output of a command. */
 public record Outcome(int exitCode, String out, String err) {
-    /** Whether it did what it was asked to do. */
+    /** Returns whether the command succeeded. */
     public boolean isDone() {
         return exitCode == 0;
     }

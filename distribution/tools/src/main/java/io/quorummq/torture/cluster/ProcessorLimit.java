@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** What some processes may have of this machine's processors, all together, as containers have a limit: a control group of the system. */
+/** A control group that limits the total CPU time of a set of processes, like the CPU limit of a container. */
 final class ProcessorLimit implements AutoCloseable {
     private static final Path GROUPS = Path.of("/sys/fs/cgroup");
     private static final long PERIOD_MICROS = 100_000;
@@ -31,7 +31,7 @@ final class ProcessorLimit implements AutoCloseable {
                 : Optional.of("cannot create a control group with a CPU limit");
     }
 
-    /** Binds these processes, with all that they start from now on, to so much of one processor. */
+    /** Limits the given processes, and any that they start later, to the given number of CPUs. */
     static ProcessorLimit of(double processors, List<Long> processes) throws IOException {
         var before = own().orElseThrow(() -> new IOException("no CPU control group is available"));
         var limited = Files.createTempDirectory(before, "quorummq-torture-");
@@ -55,7 +55,7 @@ final class ProcessorLimit implements AutoCloseable {
         }
     }
 
-    /** The group that this process is in, where its children can be limited; of the old kind, or of version 2. */
+    /** Returns this process's control group (cgroup v1 or v2), if CPU limits can be set on its children. */
     private static Optional<Path> own() {
         try {
             for (var line : Files.readAllLines(Path.of("/proc/self/cgroup"), UTF_8)) {
@@ -82,7 +82,9 @@ final class ProcessorLimit implements AutoCloseable {
         Files.writeString(file, text, UTF_8);
     }
 
-    /** They have as much as before; those that have ended meanwhile need nothing. */
+    /**
+     * Removes the limit by moving the processes back to their previous group. Processes that have exited are skipped.
+     */
     @Override
     public void close() throws IOException {
         for (var process : Files.readAllLines(limited.resolve(MEMBERS), UTF_8)) {

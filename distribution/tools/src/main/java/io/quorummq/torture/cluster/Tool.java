@@ -12,14 +12,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** A program of the system that is run to its end, such as {@code ip} or {@code mount}. */
+/** Runs a system program, such as {@code ip} or {@code mount}, and waits for it to exit. */
 final class Tool {
-    /** Where programs of the administrator are, which the PATH of a service or of cron may not have. */
+    /** The directories of administrative programs, which may be missing from the PATH of a service or a cron job. */
     private static final List<String> FURTHER = List.of("/usr/local/sbin", "/usr/sbin", "/sbin");
 
     private Tool() {}
 
-    /** Where it is installed. */
+    /** Returns the path of the given program, if it is installed. */
     static Optional<Path> find(String name) {
         var path = System.getenv().getOrDefault("PATH", "");
         return Stream.concat(Arrays.stream(path.split(":", -1)), FURTHER.stream())
@@ -29,7 +29,7 @@ final class Tool {
                 .findFirst();
     }
 
-    /** Gives what it said; throws what it said if it failed. */
+    /** Runs a program and returns its output. If it fails, throws an exception that contains the output. */
     static String run(String... words) throws IOException {
         return run(List.of(words));
     }
@@ -47,7 +47,7 @@ final class Tool {
         return said;
     }
 
-    /** Whether it did its work. */
+    /** Runs a program and returns whether it succeeded. */
     static boolean succeeds(String... words) {
         try {
             run(words);

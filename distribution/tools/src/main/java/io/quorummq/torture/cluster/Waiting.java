@@ -8,7 +8,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/** Looks again and again until something is so, but not for ever. */
+/** Polls a condition until it holds or a timeout expires. */
 final class Waiting {
     private static final Duration POLL = Duration.ofMillis(20);
 
@@ -18,12 +18,12 @@ final class Waiting {
         this.nanoTime = nanoTime;
     }
 
-    /** Whether it became so in time. */
+    /** Returns whether the condition became true within the given time. */
     boolean until(Duration max, BooleanSupplier isSo) throws InterruptedException {
         return whileChanging(max, () -> "", isSo);
     }
 
-    /** Whether it became so before the state had stood still for too long. */
+    /** Returns whether the condition became true before the state had remained unchanged for the given time. */
     boolean whileChanging(Duration stillMax, Supplier<String> state, BooleanSupplier isSo) throws InterruptedException {
         var changed = nanoTime.getAsLong();
         var last = state.get();
@@ -43,7 +43,7 @@ final class Waiting {
         return true;
     }
 
-    /** What is there at last; nothing if it did not come in time. */
+    /** Polls until a value is present and returns it, or returns empty after the timeout. */
     <T> Optional<T> forSome(Duration max, Supplier<Optional<T>> sought) throws InterruptedException {
         var begun = nanoTime.getAsLong();
         while (true) {

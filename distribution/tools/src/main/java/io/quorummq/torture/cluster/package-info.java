@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** A cluster of three real processes on this machine, and what can be done to each of them. */
+/** A cluster of three real processes on this machine, and the means to inject faults into each of them. */
 @NullMarked
 package io.quorummq.torture.cluster;
 

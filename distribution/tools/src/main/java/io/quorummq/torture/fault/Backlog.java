@@ -8,9 +8,12 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 
-/** Nobody takes anything for a while: more waits than fits into the heaps of the nodes, and what it took is given back when it is drained. */
+/**
+ * A fault that pauses all consumers until the backlog exceeds the nodes' heaps, and checks that its disk space is
+ * reclaimed after it has been drained.
+ */
 final class Backlog implements Fault {
-    /** The nodes need some for themselves, and refuse senders when it runs short. */
+    /** The nodes need some free disk space for themselves, and reject sends when it runs low. */
     private static final long FREE_BYTES_MIN = 420L << 20;
 
     private static final Duration DRAINED_MAX = Duration.ofMinutes(5);
@@ -23,7 +26,7 @@ final class Backlog implements Fault {
 
     private final Duration max;
 
-    /** As much as is sent in that time, or as the disks take. */
+    /** Creates the fault. The backlog grows for the given time, or until the disks are nearly full. */
     Backlog(Duration max) {
         this.max = max;
     }
@@ -68,7 +71,9 @@ final class Backlog implements Fault {
         disks.awaitAgain(ground);
     }
 
-    /** Sends of the load's own size would take long to fill a heap; others help. Gives their megabytes. */
+    /**
+     * Adds filler messages, because the regular load would take too long to exceed a heap. Returns the megabytes added.
+     */
     private int pileUp(Ground ground) throws Exception {
         var added = 0;
         try (var ballast = Ballast.through(ground)) {

@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** JMS connections that fill or drain a backlog, each on its own thread, and the first failure of any of them. */
+/** Runs the JMS connections that fill or drain a backlog, each on its own thread, and records the first failure. */
 final class BacklogClients implements AutoCloseable {
     private static final Duration CLOSE_MAX = Duration.ofSeconds(30);
 
@@ -28,7 +28,7 @@ final class BacklogClients implements AutoCloseable {
                 try {
                     client.run(connection);
                 } catch (Exception e) {
-                    fail(e); // before the connection is closed, which may block
+                    fail(e); // Record the failure before closing the connection, which may block.
                 }
                 closed.await();
             } catch (Exception e) {
@@ -48,7 +48,7 @@ final class BacklogClients implements AutoCloseable {
         }
     }
 
-    /** Whether the clients should stop. */
+    /** Returns whether the clients should stop. */
     boolean isOver() {
         return closed.getCount() == 0 || failure.get() != null;
     }
@@ -67,7 +67,7 @@ final class BacklogClients implements AutoCloseable {
         }
     }
 
-    /** The work on one connection. */
+    /** The work to perform on one connection. */
     interface Client {
         void run(Connection connection) throws Exception;
     }

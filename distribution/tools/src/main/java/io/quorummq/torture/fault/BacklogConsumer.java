@@ -9,12 +9,14 @@ import jakarta.jms.Session;
 import java.util.List;
 import java.util.Objects;
 
-/** Drains one queue of a backlog in a session of its own, and acknowledges in batches. */
+/** Drains one queue of a backlog in its own session, and acknowledges in batches. */
 final class BacklogConsumer implements MessageListener {
     private static final int BATCH_MESSAGES_MAX = 50;
     private static final int BATCH_BYTES_MAX = 256 << 10;
 
-    /** For all consumers together, so that the prefetched messages fit into the heap of this process. */
+    /**
+     * The prefetch limit for all consumers together, so that the prefetched messages fit into the heap of this process.
+     */
     private static final int PREFETCH_BYTES_TOTAL = 64 << 20;
 
     private static final int PREFETCH_BYTES_MAX = 1 << 20;

@@ -10,11 +10,11 @@ import java.util.function.BiConsumer;
 import java.util.function.ToLongFunction;
 
 /**
- * Supervises the filling or the draining of a backlog. There is no limit on the total time: the phase fails when it stops making
- * progress. If the leader changes, as it can on an overloaded machine, the clients resume on the new leader.
+ * Supervises the filling or draining of a backlog. There is no limit on the total time: the phase fails when it stops
+ * making progress. If the leader changes, as it can on an overloaded machine, the clients resume on the new leader.
  *
- * @param verb what has been done to the messages that are counted, such as "sent"
- * @param count how many messages of a queue are done
+ * @param verb describes the counted messages in progress lines, such as "sent"
+ * @param count returns the number of completed messages of a queue
  */
 record BacklogPhase(Ground ground, List<BacklogQueue> queues, String verb, ToLongFunction<BacklogQueue> count) {
     private static final Duration STALL_MAX = Duration.ofMinutes(3);
@@ -22,10 +22,10 @@ record BacklogPhase(Ground ground, List<BacklogQueue> queues, String verb, ToLon
     private static final Duration POLL = Duration.ofMillis(100);
 
     /**
-     * Returns when all messages are done.
+     * Runs the phase until all messages are complete.
      *
      * @param start starts the clients on the given leader
-     * @param check is called repeatedly while the clients work; the phase does not end before it holds
+     * @param check polled while the clients work; the phase does not end before it holds
      */
     void run(BiConsumer<BacklogClients, LocalNode> start, Waits.Condition check) throws Exception {
         var begun = System.nanoTime();
@@ -74,7 +74,7 @@ record BacklogPhase(Ground ground, List<BacklogQueue> queues, String verb, ToLon
         return new FaultFailure("no progress for %d s: %s, and %s".formatted(STALL_MAX.toSeconds(), state(), detail));
     }
 
-    /** How much is done, from 0 to 100. */
+    /** Returns the progress, from 0 to 100. */
     long percent() {
         return done() * 100 / total();
     }

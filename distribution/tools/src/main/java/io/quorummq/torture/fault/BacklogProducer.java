@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/** Fills queues over one connection with asynchronous sends. It takes the queues in turn, so that all grow at the same time. */
+/**
+ * Fills queues over one connection with asynchronous sends. It serves the queues round-robin, so that all grow at the
+ * same time.
+ */
 final class BacklogProducer implements BacklogClients.Client {
     private static final int UNCONFIRMED_BYTES_MAX = 2 << 20;
     private static final int UNCONFIRMED_MESSAGES_MAX = 1000;
@@ -45,12 +48,15 @@ final class BacklogProducer implements BacklogClients.Client {
         }
     }
 
-    /** Returns the sequence number of the first message that was not sent. */
+    /**
+     * Sends the next group of messages to one queue, and returns the sequence number of the first message that was not
+     * sent.
+     */
     private long sendTurn(Session session, MessageProducer producer, BacklogQueue queue, long first)
             throws JMSException, InterruptedException {
         var destination = session.createQueue(queue.name());
         if (first == 0) {
-            session.createProducer(destination).close(); // creates the queue
+            session.createProducer(destination).close(); // This creates the queue.
         }
         var end = Math.min(queue.messages(), first + messagesPerTurn);
         var sequence = first;

@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
-/** One queue of a backlog: generates its messages, and checks that they arrive complete, unchanged and in order. */
+/**
+ * One queue of a backlog. It generates the queue's messages and checks that they arrive complete, unchanged and in
+ * order.
+ */
 final class BacklogQueue {
     /** The number of different offsets into the random bytes from which bodies are copied. */
     private static final int OFFSETS = 65_521;
@@ -43,7 +46,7 @@ final class BacklogQueue {
         return "many-queues-" + number;
     }
 
-    /** The number of messages in the full queue. */
+    /** Returns the number of messages in the full queue. */
     long messages() {
         return messages;
     }
@@ -55,7 +58,7 @@ final class BacklogQueue {
         return body;
     }
 
-    /** A confirmation that follows a gap does not count, so that sending resumes at the gap. */
+    /** Records a confirmation. One that follows a gap is ignored, so that sending resumes at the gap. */
     synchronized void confirm(long sequence) {
         if (sequence == confirmed) {
             confirmed++;
@@ -66,7 +69,10 @@ final class BacklogQueue {
         return confirmed;
     }
 
-    /** After a failover, unconfirmed messages are sent again and unacknowledged ones are redelivered. */
+    /**
+     * Allows duplicates from now on, because after a failover unconfirmed messages are resent and unacknowledged ones
+     * are redelivered.
+     */
     synchronized void allowDuplicates() {
         allowsDuplicates = true;
     }
@@ -88,7 +94,7 @@ final class BacklogQueue {
         }
     }
 
-    /** The number of different messages that were received. */
+    /** Returns the number of distinct messages received. */
     synchronized long received() {
         return received;
     }

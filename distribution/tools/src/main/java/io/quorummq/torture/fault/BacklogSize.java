@@ -5,17 +5,17 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * The size of the backlog that the fault {@code many-queues} builds.
+ * The size of the backlog that the {@code many-queues} fault builds.
  *
  * @param queues the number of queues
- * @param queueBytes each queue is filled until its message bodies total at least this
- * @param bodyBytes the body sizes, which the messages of each queue use in turn
+ * @param queueBytes the minimum total size of the message bodies in each queue
+ * @param bodyBytes the body sizes that the messages of each queue cycle through
  */
 public record BacklogSize(int queues, long queueBytes, List<Integer> bodyBytes) {
     /** A body starts with the number of its queue and its own sequence number. */
     public static final int BODY_BYTES_MIN = Integer.BYTES + Long.BYTES;
 
-    /** More than the default heap of a node holds. */
+    /** The default backlog, which is larger than a node's default heap. */
     public static final BacklogSize DEFAULT = new BacklogSize(12, 25L << 20, List.of(50 << 10));
 
     public BacklogSize {

@@ -10,7 +10,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 
-/** Bytes in a queue of its own, which nobody takes, so that log and checkpoints grow; gone with the queue when it is closed. */
+/**
+ * Fills a dedicated queue with messages that are never consumed, so that the Raft log and the checkpoints grow. Closing
+ * it deletes the queue.
+ */
 final class Ballast implements AutoCloseable {
     private static final String QUEUE = "ballast";
     private static final int BODY_BYTES = 60_000;
@@ -32,7 +35,7 @@ final class Ballast implements AutoCloseable {
         return ballast;
     }
 
-    /** Adds about so many megabytes. */
+    /** Adds approximately the given number of megabytes. */
     void add(int megabytes) throws Exception {
         var bodies = Collections.nCopies(BATCH, body);
         for (long sent = 0; sent < (long) megabytes << 20; sent += (long) BATCH * BODY_BYTES) {

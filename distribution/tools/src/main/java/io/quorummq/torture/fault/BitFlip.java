@@ -10,8 +10,8 @@ import java.time.Duration;
 import java.util.Set;
 
 /**
- * One bit on the disk of a stopped follower is not what was written. The node must notice by itself, name the file, and give none of it
- * to anybody; what it cannot repair by itself is repaired as the manual says.
+ * A fault that flips one bit on the disk of a stopped follower. The node must detect the corruption, name the file, and
+ * never serve the corrupt data. Damage that it cannot repair automatically is repaired as described in the manual.
  */
 final class BitFlip implements Fault {
     private static final Duration CHECKPOINT_MAX = Duration.ofMinutes(2);
@@ -68,7 +68,10 @@ final class BitFlip implements Fault {
         requireNamed(node, flipped);
     }
 
-    /** Bytes that were written anew or deleted need not be noticed; a deleted file leaves the disk with the next checkpoint. */
+    /**
+     * Fails unless the corruption is detected. Bytes that were overwritten or deleted need not be detected; a deleted
+     * file is removed from the disk at the next checkpoint.
+     */
     private static void requireNoticed(Ground ground, LocalNode node, FlippedBit flipped) throws Exception {
         if (!Waits.holdsWithin(ground, CHECKPOINT_MAX, () -> isNamed(node, flipped) || !flipped.isStillThere())) {
             throw new FaultFailure("the replicas are reported as equal, but no node detected the flip of " + flipped);
@@ -88,7 +91,10 @@ final class BitFlip implements Fault {
         return (Files.readString(NodeFiles.of(node).log()) + node.lastWords()).contains(name(flipped.file()));
     }
 
-    /** The files of the queues have bare numbers, which are named with their directory. */
+    /**
+     * Returns the file name to look for in the log. Queue data files have purely numeric names, so their directory is
+     * included.
+     */
     private static String name(Path file) {
         var names = file.getNameCount();
         var isNumber = file.getFileName().toString().matches("\\d+");

@@ -10,7 +10,10 @@ import java.util.Set;
 import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
 import org.apache.qpid.jms.JmsConnectionFactory;
 
-/** Queues are cleared, deleted and made again while many send to them by every protocol; nobody else may notice. */
+/**
+ * A fault that clears, deletes and recreates queues while many producers send to them over all protocols. Other clients
+ * must not be affected.
+ */
 final class Churn implements Fault {
     private static final String CMQ = "churn-cmq";
     private static final String CORE = "churn-core";
@@ -18,7 +21,7 @@ final class Churn implements Fault {
     private static final List<String> QUEUES = List.of(CMQ, CORE, AMQP);
 
     private static final int CMQ_SENDERS = 12;
-    /** Of 60 KB: more than an address keeps in memory. */
+    /** At 60 KB each, this many messages exceed what an address keeps in memory. */
     private static final int PAGED_MESSAGES = 400;
 
     private static final Duration PAGED_MAX = Duration.ofSeconds(20);
@@ -26,7 +29,11 @@ final class Churn implements Fault {
 
     private final Duration max;
 
-    /** @param max after this time no further round begins */
+    /**
+     * Creates the fault.
+     *
+     * @param max no new round is started after this time
+     */
     Churn(Duration max) {
         this.max = max;
     }

@@ -5,7 +5,7 @@ import io.quorummq.torture.cluster.Need;
 import java.time.Duration;
 import java.util.Set;
 
-/** The wall clock of one node, whichever it is, jumps by an hour, and back some time later. */
+/** A fault that shifts the wall clock of a random node by an hour and restores it later. */
 final class ClockJump implements Fault {
     private static final Duration MIN = Duration.ofSeconds(3);
 

@@ -5,7 +5,10 @@ import io.quorummq.torture.cluster.Need;
 import java.util.List;
 import java.util.Set;
 
-/** A client opens connections without logging in, and then connections, sessions and consumers, and closes none of them. */
+/**
+ * A fault in which a client leaks unauthenticated connections, and then authenticated connections, sessions and
+ * consumers.
+ */
 final class ConnectionLeak implements Fault {
     private static final String QUEUE = "leak-connections";
 

@@ -4,7 +4,10 @@ package io.quorummq.torture.fault;
 import io.quorummq.torture.cluster.Need;
 import java.util.Set;
 
-/** The disk of a node breaks, whichever it is: every write fails from then on, until it is put right and the node started again. */
+/**
+ * A fault that makes the disk of a random node fail. Every write fails until the disk is restored and the node is
+ * restarted.
+ */
 final class DiskFails implements Fault {
     @Override
     public String name() {

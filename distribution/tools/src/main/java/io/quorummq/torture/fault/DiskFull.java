@@ -5,7 +5,10 @@ import io.quorummq.torture.cluster.Need;
 import java.time.Duration;
 import java.util.Set;
 
-/** Somebody else fills the disk of one node to the last byte; the node steps aside, the others serve, and with room it comes back. */
+/**
+ * A fault that fills one node's disk to the last byte from outside. The node stops serving while the others continue,
+ * and it recovers once space is available.
+ */
 final class DiskFull implements Fault {
     private static final Duration FULL_MIN = Duration.ofSeconds(3);
     private static final Duration AGAIN = Duration.ofMillis(200);
@@ -13,7 +16,11 @@ final class DiskFull implements Fault {
     private final Role role;
     private final Duration fullMax;
 
-    /** @param fullMax how long the disk stays full at most; drawn */
+    /**
+     * Creates the fault.
+     *
+     * @param fullMax the upper limit of the random time for which the disk stays full
+     */
     DiskFull(Role role, Duration fullMax) {
         this.role = role;
         this.fullMax = fullMax;
@@ -47,7 +54,7 @@ final class DiskFull implements Fault {
             ground.awaitService();
             var end = System.nanoTime() + full.toNanos();
             while (System.nanoTime() < end) {
-                disk.fill(); // what the node gave up to make room
+                disk.fill(); // Also fill any space that the node has freed in the meantime.
                 ground.pause(AGAIN);
             }
         } finally {

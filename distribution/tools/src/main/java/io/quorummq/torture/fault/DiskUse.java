@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 
-/** What each node takes of its disk. */
+/** A snapshot of each node's disk usage. */
 record DiskUse(Map<LocalNode, Long> bytes) {
     private static final long SLACK_BYTES = 200L << 20;
     private static final Duration GIVEN_BACK_MAX = Duration.ofMinutes(3);
@@ -17,7 +17,7 @@ record DiskUse(Map<LocalNode, Long> bytes) {
         bytes = Map.copyOf(bytes);
     }
 
-    /** As it is now. */
+    /** Measures the current disk usage. */
     static DiskUse of(Ground ground) throws IOException {
         var bytes = new HashMap<LocalNode, Long>();
         for (var node : ground.cluster().nodes()) {
@@ -26,7 +26,7 @@ record DiskUse(Map<LocalNode, Long> bytes) {
         return new DiskUse(bytes);
     }
 
-    /** Waits until no node takes much more than this; fails if that does not come about. */
+    /** Waits until no node uses much more disk space than in this snapshot, and fails on timeout. */
     void awaitAgain(Ground ground) throws Exception {
         Waits.until(ground, GIVEN_BACK_MAX, "the disk space has not been reclaimed", () -> isMetBy(of(ground)));
     }

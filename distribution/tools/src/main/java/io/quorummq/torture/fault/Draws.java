@@ -4,11 +4,11 @@ package io.quorummq.torture.fault;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** What is left to luck, by the seed of the run. */
+/** Makes random choices that are determined by the run's seed. */
 final class Draws {
     private Draws() {}
 
-    /** One of these. */
+    /** Returns a random element of the list. */
     static <T> T one(RandomGenerator random, List<T> of) {
         return of.get(random.nextInt(of.size()));
     }

@@ -5,13 +5,13 @@ import io.quorummq.replication.consensus.Halt;
 import io.quorummq.torture.cluster.LocalNode;
 import java.util.Set;
 
-/** How a node ends whose disk failed, as the manual says. */
+/** Checks that a node exits as documented in the manual after a disk failure. */
 final class EndedDisks {
     private static final Set<Integer> EXIT_CODES = Set.of(Halt.LOG_FAILED, Halt.APPLY_FAILED);
 
     private EndedDisks() {}
 
-    /** Waits for it to end, and fails if that is not how. */
+    /** Waits for the node to exit, and fails unless it has one of the documented exit codes. */
     static void requireEnd(Ground ground, LocalNode node, String why) throws Exception {
         var exitCode = Waits.end(ground, node, why);
         if (!EXIT_CODES.contains(exitCode)) {

@@ -4,25 +4,28 @@ package io.quorummq.torture.fault;
 import io.quorummq.torture.cluster.Need;
 import java.util.Set;
 
-/** Something that goes wrong with a cluster under load, and that the cluster has promised to bear. */
+/** A failure that is injected into a cluster under load and that the cluster must tolerate. */
 public interface Fault {
-    /** As the user names it: lower-case words with dashes. */
+    /** Returns the name by which users select the fault, in lowercase words with hyphens. */
     String name();
 
-    /** What is done, in one line. */
+    /** Returns a one-line description of the fault. */
     String about();
 
-    /** What it needs of the machine. */
+    /** Returns the capabilities that the fault requires of the machine. */
     Set<Need> needs();
 
-    /** Whether it may strike beside any other: it takes no node away, and asks for nothing that another fault could prevent. */
+    /**
+     * Returns whether the fault can be combined with any other, because it takes no node down and checks nothing that
+     * another fault could prevent.
+     */
     default boolean strikesBesideOthers() {
         return false;
     }
 
     /**
-     * Breaks something, waits, and mends it; returns when the cluster is whole again. May leave it broken when it throws: the run is
-     * over then.
+     * Injects the fault, waits, repairs it, and returns once the cluster is healthy again. If this method throws, the
+     * run ends, so the fault may be left unrepaired.
      */
     void strike(Ground ground) throws Exception;
 }

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.torture.fault;
 
-/** A promise of the cluster did not hold while, or after, something was broken. */
+/** Thrown when the cluster violates a guarantee during or after a fault. */
 public final class FaultFailure extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    /** Says which promise, and what was seen instead. */
+    /** Creates an exception whose message states the guarantee and what was observed instead. */
     public FaultFailure(String message) {
         super(message);
     }

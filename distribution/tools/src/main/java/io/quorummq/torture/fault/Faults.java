@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** All faults there are, in the order in which they are told. */
+/** The catalog of all faults, in the order in which they are listed. */
 public final class Faults {
     private static final Duration HOUR = Duration.ofHours(1);
 
@@ -15,12 +15,15 @@ public final class Faults {
         this.all = List.copyOf(all);
     }
 
-    /** With this as the longest time for which one leaves broken what it could mend. */
+    /** Returns the catalog, with the given maximum time for which a fault is deliberately kept active. */
     public static Faults upTo(Duration longest) {
         return upTo(longest, BacklogSize.DEFAULT);
     }
 
-    /** The same, with a backlog of this size for the fault {@code many-queues}. */
+    /**
+     * Returns the catalog, with the given maximum fault duration and the given backlog size for the {@code many-queues}
+     * fault.
+     */
     public static Faults upTo(Duration longest, BacklogSize backlog) {
         return new Faults(List.of(
                 new Quiet(longest),
@@ -72,12 +75,12 @@ public final class Faults {
                 new PowerCutAfterVote()));
     }
 
-    /** Each of them. */
+    /** Returns all faults. */
     public List<Fault> all() {
         return all;
     }
 
-    /** The one of this name. */
+    /** Returns the fault with the given name, if any. */
     public Optional<Fault> named(String name) {
         return all.stream().filter(fault -> fault.name().equals(name)).findFirst();
     }

@@ -9,7 +9,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 
-/** One bit of one file that is not what was written; the file's time of change does not betray it. */
+/**
+ * A bit that was flipped in a file. The file's modification time is preserved, so that it does not reveal the change.
+ */
 record FlippedBit(Path file, long offset, int bit, FileTime lastWritten) {
     static FlippedBit in(Path file, long offset, int bit) throws IOException {
         var lastWritten = Files.getLastModifiedTime(file);
@@ -26,7 +28,7 @@ record FlippedBit(Path file, long offset, int bit, FileTime lastWritten) {
         return new FlippedBit(file, offset, bit, lastWritten);
     }
 
-    /** Whether nobody has written to the file since. */
+    /** Returns whether the file still exists and has not been written since the flip. */
     boolean isStillThere() throws IOException {
         return Files.exists(file) && Files.getLastModifiedTime(file).equals(lastWritten);
     }

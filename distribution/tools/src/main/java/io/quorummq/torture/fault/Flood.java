@@ -15,11 +15,13 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Senders who fill queues as fast as they can, and go on after each refusal, until it is closed. */
+/**
+ * A group of producers that fill queues as fast as possible until the group is closed, and continue after every error.
+ */
 final class Flood implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Flood.class);
     private static final String BODY = "f".repeat(60_000);
-    /** So many of these bodies are just below CMQ's limit. */
+    /** A batch of this many bodies is just below CMQ's size limit. */
     private static final int BATCH = 16;
 
     private static final Duration AFTER_REFUSAL = Duration.ofMillis(50);
@@ -29,7 +31,7 @@ final class Flood implements AutoCloseable {
     private final CountDownLatch end = new CountDownLatch(1);
     private final AtomicLong accepted = new AtomicLong();
 
-    /** One more sender of batches. */
+    /** Starts a CMQ producer that sends batches. */
     void add(CmqClient cmq, String queue) {
         goOn(() -> {
             while (!isOver()) {
@@ -41,7 +43,7 @@ final class Flood implements AutoCloseable {
         });
     }
 
-    /** One more sender, who makes the queue if it is not there. */
+    /** Starts a JMS producer, which creates the queue if it does not exist. */
     void add(ConnectionFactory factory, Credential credential, String queue) {
         goOn(() -> {
             try (var connection = factory.createConnection(credential.secretId(), credential.secretKey());
@@ -81,12 +83,12 @@ final class Flood implements AutoCloseable {
         return end.getCount() == 0;
     }
 
-    /** How many messages the queues have taken. */
+    /** Returns the number of messages that the queues have accepted. */
     long accepted() {
         return accepted.get();
     }
 
-    /** Ends all; fails if one of them gets no answer. */
+    /** Stops all producers. Fails if any of them does not receive its last response. */
     @Override
     public void close() {
         end.countDown();

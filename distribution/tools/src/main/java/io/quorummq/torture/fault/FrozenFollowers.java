@@ -6,12 +6,13 @@ import java.time.Duration;
 import java.util.Set;
 
 /**
- * Clients repeat what a leader without followers cannot answer; then it dies, with all that it knew alone. Whoever was told anything
- * meanwhile has to find it true.
+ * A fault that pauses the followers while clients retry requests that the leader cannot complete without them. The
+ * leader is then killed, which loses everything that only it knew. Every response that a client received in the
+ * meantime must remain true.
  */
 final class FrozenFollowers implements Fault {
     private static final Duration BUSY_MAX = Duration.ofSeconds(30);
-    /** The leader steps down soon after. */
+    /** The leader steps down shortly after this time. */
     private static final Duration FROZEN_MAX = Duration.ofSeconds(3);
 
     private static final int REPETITIONS = 3;

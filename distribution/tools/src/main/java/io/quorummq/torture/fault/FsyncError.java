@@ -4,7 +4,10 @@ package io.quorummq.torture.fault;
 import io.quorummq.torture.cluster.Need;
 import java.util.Set;
 
-/** One fsync of one node fails: nobody can know what is on that disk, so the process ends, and is started again. */
+/**
+ * A fault that makes one fsync of a node fail. The state of the disk is then unknown, so the process must exit, after
+ * which it is restarted.
+ */
 final class FsyncError implements Fault {
     private final Role role;
 

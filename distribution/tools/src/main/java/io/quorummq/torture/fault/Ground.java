@@ -6,72 +6,91 @@ import java.time.Duration;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** What a fault strikes: a whole cluster under load, and whoever watches it. */
+/** The context in which a fault runs: a healthy cluster under load, and the components that monitor it. */
 public interface Ground {
-    /** The cluster, which is whole when a fault begins. */
+    /** Returns the cluster, which is healthy when a fault begins. */
     LocalCluster cluster();
 
-    /** Whatever a fault draws by lot it draws here, so that a seed repeats it. */
+    /** Returns the generator for all of a fault's random choices, so that a seed reproduces them. */
     RandomGenerator random();
 
-    /** To be called right before something is broken, so that the judge and the watch for silences know; as often as it is. */
+    /**
+     * Notifies the checker and the outage tracker that a disruption begins. Must be called immediately before each
+     * disruption.
+     */
     void broken();
 
-    /** Returns when every protocol has had sends acknowledged since the last {@link #broken}; fails after a minute. */
+    /**
+     * Waits until every protocol has had sends acknowledged since the last {@link #broken}, and fails after one minute.
+     */
     default void awaitService() throws InterruptedException {
         awaitService(Duration.ofMinutes(1));
     }
 
-    /** Returns when every protocol has had sends acknowledged since the last {@link #broken}; fails after this time. */
+    /**
+     * Waits until every protocol has had sends acknowledged since the last {@link #broken}, and fails after the given
+     * time.
+     */
     void awaitService(Duration max) throws InterruptedException;
 
-    /** The names of the queues that the load uses. */
+    /** Returns the names of the queues that the load uses. */
     List<String> queues();
 
-    /** How many sends have been acknowledged so far, over all protocols. */
+    /** Returns the number of sends acknowledged so far, across all protocols. */
     long acknowledged();
 
-    /** How often a JMS client found its connection closed, instead of going over to the next leader with it. */
+    /** Returns how often a JMS client found its connection closed instead of failed over to the new leader. */
     long closedConnections();
 
-    /** The longest that a client has waited for an acknowledgement since the last {@link #broken}. */
+    /** Returns the longest time that a client has waited for an acknowledgment since the last {@link #broken}. */
     Duration longestWait();
 
-    /** Until {@link #sendAsUsual} clients send no more than so many messages a second, all together. */
+    /**
+     * Limits the total send rate of all clients to the given messages per second, until {@link #sendAsUsual} is called.
+     */
     void sendAtMost(double perSecond);
 
     /** See {@link #sendAtMost}. */
     void sendAsUsual();
 
-    /** Lets the load go on for a while. */
+    /** Waits for the given time while the load continues. */
     void pause(Duration time) throws InterruptedException;
 
-    /** From now on nobody receives anything. */
+    /** Stops all consumers from receiving. */
     void pauseConsumers();
 
-    /** They receive again. */
+    /** Lets the consumers receive again. */
     void resumeConsumers();
 
-    /** More clients, until they are closed: they repeat each send under its duplicate id until it is answered. */
+    /**
+     * Starts additional clients, which run until they are closed. They retry each send with the same duplicate
+     * detection ID until they receive a response.
+     */
     Guests repeatSends() throws Exception;
 
-    /** More clients, until they are closed: they commit in two phases, and ask again until they know how a branch has ended. */
+    /**
+     * Starts additional clients, which run until they are closed. They use two-phase commits and retry until they know
+     * the outcome of each transaction branch.
+     */
     Guests commitInTwoPhases() throws Exception;
 
-    /** Tells the user something about this strike, such as which node it met. */
+    /** Prints a detail about this injection, such as the affected node. */
     void note(String text);
 
-    /** The cluster has missed a limit of time or of elections. The run has failed, but goes on: whether anything is lost is still worth knowing. */
+    /**
+     * Reports that the cluster exceeded a limit on time or on the number of elections. The run has failed but
+     * continues, because it is still useful to know whether messages are lost.
+     */
     void missed(String limit);
 
-    /** A time drawn by lot, both ends included. */
+    /** Returns a random duration between the given bounds, inclusive. */
     default Duration draw(Duration min, Duration max) {
         return Duration.ofMillis(random().nextLong(min.toMillis(), Math.max(min.toMillis(), max.toMillis()) + 1));
     }
 
     /**
-     * Waits until every node runs and serves and one leads; fails if that does not come about by itself, on a machine that may have
-     * much else to do.
+     * Waits until every node is running and ready and there is a leader. Fails if the cluster does not recover unaided
+     * within a timeout that allows for a busy machine.
      */
     default void awaitWhole() throws InterruptedException {
         cluster().awaitWhole(Duration.ofMinutes(4));

@@ -1,15 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.torture.fault;
 
-/** Clients that work for as long as one fault lasts, and repeat what is not answered. */
+/** Additional clients that run for the duration of one fault and retry requests that receive no response. */
 public interface Guests extends AutoCloseable {
-    /** Whether all connections of each of them have been answered. */
+    /** Returns whether every connection of every client has received a response. */
     boolean areServed();
 
-    /** How often something was asked for once more, because no answer had come. */
+    /** Returns the number of requests that were retried because no response had arrived. */
     long repetitions();
 
-    /** Lets all end after what they are doing; fails if one hangs. */
+    /** Stops the clients after their current operations, and fails if any of them hangs. */
     @Override
     void close();
 }

@@ -10,7 +10,7 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** JMS connections to one node that stay open until this is closed. */
+/** A set of JMS connections to one node that stay open until the set is closed. */
 final class HeldConnections implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HeldConnections.class);
 
@@ -23,7 +23,7 @@ final class HeldConnections implements AutoCloseable {
         this.node = node;
     }
 
-    /** Returns a connection that has logged in and is started. */
+    /** Opens, authenticates and starts a connection. */
     Connection open(JmsProtocol protocol) throws JMSException {
         var connection = protocol.connect(cluster, node);
         connections.add(connection);

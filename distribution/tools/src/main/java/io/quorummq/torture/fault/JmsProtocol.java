@@ -32,7 +32,7 @@ enum JmsProtocol {
 
     private static final int RESPONSE_MILLIS_MAX = 120_000;
 
-    /** Core for even numbers and AMQP for odd ones. */
+    /** Returns core for even numbers and AMQP for odd ones. */
     static JmsProtocol alternating(int number) {
         return number % 2 == 0 ? CORE : AMQP;
     }
@@ -48,6 +48,6 @@ enum JmsProtocol {
 
     abstract ConnectionFactory factory(LocalNode node, Prefetch prefetch);
 
-    /** How much each consumer may prefetch: core counts bytes, and AMQP counts messages. */
+    /** The prefetch limit of each consumer. Core counts bytes, whereas AMQP counts messages. */
     record Prefetch(int bytes, int messages) {}
 }

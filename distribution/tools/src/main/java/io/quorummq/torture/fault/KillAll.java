@@ -4,7 +4,7 @@ package io.quorummq.torture.fault;
 import io.quorummq.torture.cluster.Need;
 import java.util.Set;
 
-/** All processes are killed at once, and started again: nothing is left but what the disks have. */
+/** A fault that kills all nodes at once and restarts them, so that only the data on the disks survives. */
 final class KillAll implements Fault {
     @Override
     public String name() {

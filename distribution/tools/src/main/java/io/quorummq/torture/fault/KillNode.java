@@ -5,7 +5,7 @@ import io.quorummq.torture.cluster.Need;
 import java.time.Duration;
 import java.util.Set;
 
-/** One process is killed without a warning, and started again; JMS connections go over to the next leader. */
+/** A fault that kills one node without warning and restarts it. JMS connections must fail over to the new leader. */
 final class KillNode implements Fault {
     private static final Duration AWAY_MAX = Duration.ofSeconds(3);
 

@@ -6,7 +6,10 @@ import io.quorummq.torture.cluster.LocalNode;
 import java.io.IOException;
 import java.time.Duration;
 
-/** Runs clients that connect to the leader directly, and runs them again if it changes, as it can on an overloaded machine. */
+/**
+ * Runs clients that connect directly to the leader, and runs them again if the leader changes, as it can on an
+ * overloaded machine.
+ */
 final class LeaderClients {
     private static final Duration LEADER_MAX = Duration.ofMinutes(3);
     private static final Duration ELECTION_MAX = Duration.ofSeconds(10);
@@ -14,7 +17,10 @@ final class LeaderClients {
 
     private LeaderClients() {}
 
-    /** Fails if an attempt throws a {@link FaultFailure}, or any other exception that no change of leader explains. */
+    /**
+     * Runs the clients. Fails if an attempt throws a {@link FaultFailure}, or any other exception that is not explained
+     * by a leader change.
+     */
     static void run(Ground ground, Attempt attempt) throws Exception {
         for (var failovers = 0; ; failovers++) {
             var leader = ground.cluster().awaitLeader(LEADER_MAX);
@@ -44,7 +50,7 @@ final class LeaderClients {
         return (long) node.metric("quorummq_raft_term");
     }
 
-    /** What the clients do on one leader. */
+    /** The work that the clients perform against one leader. */
     interface Attempt {
         void run(LocalNode leader, boolean isAfterFailover) throws Exception;
     }

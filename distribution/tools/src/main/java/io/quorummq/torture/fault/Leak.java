@@ -7,15 +7,15 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * A resource that a JMS client keeps acquiring and never releases.
+ * Describes a resource that a JMS client keeps acquiring and never releases.
  *
- * @param what the resources, in the plural
- * @param brokerLimit the setting whose limit ends the leak
+ * @param what the name of the resource, in the plural
+ * @param brokerLimit the setting whose limit stops the leak
  */
 record Leak(String what, String brokerLimit, Start start) {
     /**
-     * The settings that limit one connection. When one is reached, the client continues on a new connection. Over AMQP a temporary queue
-     * takes a link, so with a small heap the limit on links is reached first.
+     * Returns the settings that limit a single connection. When one is reached, the client continues on a new
+     * connection. Over AMQP a temporary queue uses a link, so with a small heap the limit on links is reached first.
      */
     Set<String> connectionLimits() {
         return Set.copyOf(List.of("connection-" + brokerLimit, "connection-links-max"));
@@ -28,7 +28,7 @@ record Leak(String what, String brokerLimit, Start start) {
 
     /** Acquires one more resource. */
     interface Step {
-        /** Returns false if the next resource needs a new connection. */
+        /** Acquires a resource, and returns false if the next one needs a new connection. */
         boolean acquire() throws JMSException;
     }
 }

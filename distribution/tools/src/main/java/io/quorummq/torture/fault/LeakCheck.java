@@ -12,14 +12,18 @@ record LeakCheck(Ground ground) {
 
     private static final Duration RELEASE_MAX = Duration.ofMinutes(4);
 
-    /** The ordinary load opens and closes a few resources of its own meanwhile. */
+    /** Allows for the few resources that the regular load opens and closes in the meantime. */
     private static final int USED_SLACK = 20;
 
     void run(Leak leak) throws Exception {
         run(leak, () -> {});
     }
 
-    /** @param cleanUp deletes what outlives the connections of the client */
+    /**
+     * Runs the check.
+     *
+     * @param cleanUp deletes the resources that outlive the client's connections
+     */
     void run(Leak leak, CleanUp cleanUp) throws Exception {
         ground.broken();
         LeaderClients.run(ground, (leader, isAfterFailover) -> {

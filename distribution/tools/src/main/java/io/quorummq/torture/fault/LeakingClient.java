@@ -8,7 +8,10 @@ import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Set;
 
-/** Performs a {@link Leak} over core and AMQP connections in turn, and holds what it has acquired until it is closed. */
+/**
+ * Performs a {@link Leak} alternately over core and AMQP connections, and holds the acquired resources until it is
+ * closed.
+ */
 final class LeakingClient implements AutoCloseable {
     private static final Duration LEAK_MAX = Duration.ofMinutes(10);
 
@@ -25,9 +28,9 @@ final class LeakingClient implements AutoCloseable {
     }
 
     /**
-     * Leaks until the limit for the broker has rejected both protocols.
+     * Leaks resources until the broker-wide limit has rejected both protocols.
      *
-     * @throws JMSException an error that names none of the limits of the leak
+     * @throws JMSException if an error names none of the leak's limits
      */
     void acquireUntilRejected() throws JMSException {
         for (var turn = 0; rejected.size() < JmsProtocol.values().length; turn++) {

@@ -5,7 +5,7 @@ import io.quorummq.process.JavaHeap;
 import io.quorummq.torture.cluster.LocalNode;
 import java.io.IOException;
 
-/** The heap that a node uses after a full garbage collection, which pauses the node for a moment. */
+/** The heap that a node uses after a full garbage collection. Measuring it briefly pauses the node. */
 record LiveHeap(LocalNode node, long bytes) {
     static LiveHeap of(LocalNode node) throws InterruptedException {
         try {

@@ -5,7 +5,7 @@ import io.quorummq.torture.cluster.Need;
 import java.time.Duration;
 import java.util.Set;
 
-/** Every node loses a part of the packets that come to it. */
+/** A fault that makes every node drop a fraction of its incoming packets. */
 final class LossyNetwork implements Fault {
     private static final int PERCENT_MAX = 20;
     private static final Duration MIN = Duration.ofSeconds(2);

@@ -19,8 +19,8 @@ import java.util.function.IntUnaryOperator;
 import java.util.stream.Collectors;
 
 /**
- * Builds a backlog over many queues, kills the leader and then all nodes, and drains all queues at once. Reports the live heap of
- * the nodes at each step.
+ * A fault that builds a backlog across many queues, kills the leader and then all nodes, and drains all queues at once.
+ * It reports the live heap of the nodes at each step.
  */
 final class ManyQueues implements Fault {
     private static final int PRODUCER_CONNECTIONS = 4;
@@ -130,7 +130,10 @@ final class ManyQueues implements Fault {
         ground.awaitService();
     }
 
-    /** Queues are assigned to connections in pairs, so that each protocol receives the messages of both. */
+    /**
+     * Drains the queues. They are assigned to connections in pairs, so that each protocol receives messages sent over
+     * both protocols.
+     */
     private void drain(Ground ground, QueueAdmin admin, List<BacklogQueue> queues) throws Exception {
         var connections = Math.max(2, 1 + (queues.size() - 1) / CONSUMERS_PER_CONNECTION_MAX);
         var shares = split(queues, number -> number / 2 % connections);
@@ -153,7 +156,7 @@ final class ManyQueues implements Fault {
                 });
     }
 
-    /** Removes the queues that the broker reports as empty. */
+    /** Removes the queues that the broker reports as empty, and returns whether none is left. */
     private static boolean areEmpty(QueueAdmin admin, Deque<BacklogQueue> queues) throws InterruptedException {
         try {
             while (!queues.isEmpty() && admin.messagesIn(queues.getFirst().name()) == 0) {

@@ -10,7 +10,10 @@ import jakarta.jms.Session;
 import jakarta.jms.TextMessage;
 import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
 
-/** A topic that has the name of a queue, and a durable subscriber, who gets what is published and nothing of the queue's. */
+/**
+ * A topic with the same name as a queue, and a durable subscriber that must receive the published messages and none of
+ * the queue's.
+ */
 final class Namesake implements AutoCloseable {
     private static final String SUBSCRIPTION = "operator";
     private static final long COMES_MILLIS_MAX = 60_000;
@@ -37,7 +40,7 @@ final class Namesake implements AutoCloseable {
         publisher = session.createProducer(topic);
     }
 
-    /** Publishes some; fails unless they come, and they alone. */
+    /** Publishes the given number of messages, and fails unless the subscriber receives exactly those. */
     void publish(int messages) throws JMSException {
         var first = published;
         for (; published < first + messages; published++) {

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.regex.Pattern;
 
-/** Where a node has what on its disk, for whoever damages or watches that. */
+/** Locates a node's files on disk, for faults that corrupt or inspect them. */
 record NodeFiles(Path home) {
     private static final Pattern SEGMENT = Pattern.compile("log_(?:inprogress_)?(\\d+)(?:-\\d+)?");
 
@@ -19,12 +19,12 @@ record NodeFiles(Path home) {
         return new NodeFiles(node.home());
     }
 
-    /** What it logs. */
+    /** Returns the node's application log file. */
     Path log() {
         return home.resolve("log").resolve("quorummq.log");
     }
 
-    /** The files of the Raft log, oldest first. */
+    /** Returns the segment files of the Raft log, oldest first. */
     List<Path> segments() throws IOException {
         try (var groups = Files.newDirectoryStream(shard().resolve("raft"))) {
             for (var group : groups) {
@@ -38,18 +38,18 @@ record NodeFiles(Path home) {
         throw new NoSuchFileException(shard() + " has no Raft log");
     }
 
-    /** Where term and vote are. */
+    /** Returns the file that stores the Raft term and vote. */
     Path vote() throws IOException {
         return segments().get(0).resolveSibling("raft-meta");
     }
 
-    /** The number of the first entry of a file of the log; nothing for other files. */
+    /** Returns the index of the first entry of a Raft log segment, or empty for other files. */
     static OptionalLong firstIndex(Path segment) {
         var matcher = SEGMENT.matcher(segment.getFileName().toString());
         return matcher.matches() ? OptionalLong.of(Long.parseLong(matcher.group(1))) : OptionalLong.empty();
     }
 
-    /** The checkpoints' tables, oldest first. */
+    /** Returns the checkpoint manifests, oldest first. */
     List<Path> manifests() throws IOException {
         return list(files()).stream()
                 .filter(file -> file.getFileName().toString().startsWith("manifest-"))
@@ -57,12 +57,12 @@ record NodeFiles(Path home) {
                 .toList();
     }
 
-    /** The bytes of all queues. */
+    /** Returns the data files of all queues. */
     List<Path> contents() throws IOException {
         return list(files().resolve("data"));
     }
 
-    /** Where an installation in progress has its bytes. */
+    /** Returns the directory that holds the data of a snapshot transfer in progress. */
     Path installation() {
         return files().resolve("import");
     }

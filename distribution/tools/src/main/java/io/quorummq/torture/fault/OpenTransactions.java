@@ -9,7 +9,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/** Transactions that send to one queue, each on its own connection. Any error must name a limit on their size. */
+/**
+ * A set of transactions that send to one queue, each on its own connection. Any error must name a limit on transaction
+ * size.
+ */
 final class OpenTransactions implements AutoCloseable {
     private static final int BODY_BYTES = 1000;
     private static final Set<String> LIMITS = Set.of("transaction-bytes-max", "broker-transaction-bytes-max");
@@ -25,7 +28,7 @@ final class OpenTransactions implements AutoCloseable {
         this.queue = queue;
     }
 
-    /** Begins a transaction and sends this many messages in it, unless it is rejected first. */
+    /** Begins a transaction and sends the given number of messages in it, unless it is rejected first. */
     void add(JmsProtocol protocol, long messages) throws JMSException {
         var session = connections.open(protocol).createSession(Session.SESSION_TRANSACTED);
         var producer = session.createProducer(session.createQueue(queue));
@@ -42,7 +45,10 @@ final class OpenTransactions implements AutoCloseable {
         }
     }
 
-    /** Returns the number of messages that were committed. A client may learn only now that a send was rejected. */
+    /**
+     * Commits all open transactions and returns the number of committed messages. A client may learn only at this point
+     * that a send was rejected.
+     */
     long commitAll() throws JMSException {
         var committed = 0L;
         for (var transaction : open) {

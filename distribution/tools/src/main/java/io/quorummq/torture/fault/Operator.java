@@ -11,15 +11,19 @@ import java.util.Set;
 import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
 
 /**
- * Somebody makes, changes, clears and deletes queues of their own, whose names are nearly those of the load's. Each of them holds
- * what the actions say, and the load notices nothing.
+ * A fault in which an operator creates, changes, clears and deletes separate queues whose names closely resemble those
+ * of the load. Each queue must hold exactly what the actions imply, and the load must not be affected.
  */
 final class Operator implements Fault {
     private static final int PUBLISHED = 10;
 
     private final Duration max;
 
-    /** @param max after this time no further round begins */
+    /**
+     * Creates the fault.
+     *
+     * @param max no new round is started after this time
+     */
     Operator(Duration max) {
         this.max = max;
     }
@@ -107,7 +111,7 @@ final class Operator implements Fault {
         }
     }
 
-    /** An application makes its queue by the first look at it. */
+    /** Auto-creates a queue the way an application does, by consuming from it. */
     private static void makeByJms(Ground ground, OwnQueue queue) throws JMSException {
         var access = ground.cluster().access();
         var login = access.credential();

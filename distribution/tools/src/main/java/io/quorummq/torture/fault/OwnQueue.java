@@ -10,13 +10,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** A queue of the operator's, and what it holds if every action has done what it says and nothing else. */
+/**
+ * A queue that a fault operates on, together with the messages that it must hold if every action has had exactly its
+ * documented effect.
+ */
 final class OwnQueue {
-    /** As many as one call sends. */
+    /** The number of messages that one batch send carries. */
     private static final int FILLING = 16;
 
     private static final Duration WAIT = Duration.ofSeconds(1);
-    /** Longer than it takes to delete what was received. */
+    /** A visibility timeout that is longer than it takes to delete the received messages. */
     static final String LONG_SECONDS = "600";
 
     private final QueueAdmin admin;
@@ -25,7 +28,12 @@ final class OwnQueue {
     private final Set<String> held = new HashSet<>();
     private int sent;
 
-    /** @param mark tells its messages from those of all others, also of earlier queues of this name */
+    /**
+     * Creates the model of a queue.
+     *
+     * @param mark a body prefix that distinguishes its messages from all others, including those of earlier queues
+     *     with the same name
+     */
     OwnQueue(QueueAdmin admin, String name, String mark) {
         this.admin = admin;
         this.name = name;
@@ -67,7 +75,7 @@ final class OwnQueue {
         held.clear();
     }
 
-    /** And once more, as the documentation advises where an answer was lost. */
+    /** Deletes the queue and then repeats the request, as the documentation advises when a response is lost. */
     void delete() throws Exception {
         admin.change(cmq -> cmq.deleteQueue(name), "delete", name);
         held.clear();
@@ -76,7 +84,7 @@ final class OwnQueue {
         admin.requireMissing("set " + name, cmq -> cmq.setQueueAttributes(name, Map.of("visibilityTimeout", "9")));
     }
 
-    /** Has every message received so often that it leaves for this queue. */
+    /** Receives the messages repeatedly until they have all been dead-lettered to the given queue. */
     void letDie(OwnQueue deadLetters) throws Exception {
         set("visibilityTimeout", "1");
         admin.await("the messages of " + name + " have not been dead-lettered", cmq -> {
@@ -99,14 +107,14 @@ final class OwnQueue {
         return messages;
     }
 
-    /** Fails unless the queue soon counts as many messages as it has to hold. */
+    /** Fails unless the queue soon reports the expected number of messages. */
     void requireHeld() throws Exception {
         admin.await(
                 "queue " + name + " does not hold " + held.size() + " messages",
                 cmq -> admin.messagesIn(name) == held.size());
     }
 
-    /** Takes all out; fails unless it is what the queue has to hold. */
+    /** Consumes all messages, and fails unless they are exactly the expected ones. */
     void empty() throws Exception {
         requireHeld();
         var received = new HashSet<String>();
@@ -119,7 +127,7 @@ final class OwnQueue {
                 }
             }
             if (!handles.isEmpty()) {
-                // what a late call does not delete comes again
+                // If the call is too late to delete a message, that message is redelivered.
                 cmq.batchDeleteMessage(name, handles).get();
                 handles.clear();
             }

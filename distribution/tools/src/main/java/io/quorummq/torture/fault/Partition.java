@@ -7,7 +7,10 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Set;
 
-/** One node is cut off from the two others, which go on; clients still reach all three. */
+/**
+ * A fault that partitions one node from the other two, which continue to serve. Clients can still reach all three
+ * nodes.
+ */
 final class Partition implements Fault {
     private final Role role;
     private final Cut cut;
@@ -42,7 +45,7 @@ final class Partition implements Fault {
         ground.note(node.label());
         ground.broken();
         cut.make(node.network());
-        ground.broken(); // what was served before the cut was complete says nothing
+        ground.broken(); // Requests that were served before the partition was complete do not prove availability.
         ground.awaitService();
         Waits.until(
                 ground,
@@ -56,7 +59,7 @@ final class Partition implements Fault {
         ground.awaitService();
     }
 
-    /** Which way nothing gets through. */
+    /** The direction in which packets are dropped. */
     enum Cut {
         BOTH_WAYS("", "is isolated from the other nodes in both directions") {
             @Override

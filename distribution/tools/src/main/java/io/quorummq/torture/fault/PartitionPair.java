@@ -5,7 +5,10 @@ import io.quorummq.torture.cluster.Need;
 import java.time.Duration;
 import java.util.Set;
 
-/** The leader and one follower do not hear each other; the third node hears both, and could be talked into endless elections. */
+/**
+ * A fault that partitions the leader from one follower. The third node can reach both, and could be drawn into endless
+ * elections.
+ */
 final class PartitionPair implements Fault {
     private static final Duration MIN = Duration.ofSeconds(2);
 

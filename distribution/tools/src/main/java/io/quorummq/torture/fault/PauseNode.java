@@ -5,7 +5,10 @@ import io.quorummq.torture.cluster.Need;
 import java.time.Duration;
 import java.util.Set;
 
-/** One process stands still and goes on later, with whatever it believed before: that it leads, that a lease still runs. */
+/**
+ * A fault that suspends one process and resumes it later with stale beliefs, such as that it is still the leader or
+ * that a lease is still valid.
+ */
 final class PauseNode implements Fault {
     private static final Duration MIN = Duration.ofSeconds(1);
 

@@ -7,7 +7,10 @@ import java.util.Base64;
 import java.util.Map;
 import java.util.Set;
 
-/** An AMQP body that is nested too deeply to decode is received over CMQ as Base64, and does not hold up the messages behind it. */
+/**
+ * A fault that sends an AMQP body that is nested too deeply to decode. It must be received over CMQ as Base64, and must
+ * not block the messages behind it.
+ */
 final class PoisonMessage implements Fault {
     /** Enough to overflow the stack of a recursive decoder. */
     private static final int DEPTH = 9000;

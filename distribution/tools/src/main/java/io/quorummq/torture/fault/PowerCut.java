@@ -10,7 +10,10 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 
-/** The power of one or several nodes goes at once, and with it all that was not fsynced; then it is back. */
+/**
+ * A fault that cuts the power to one or more nodes at once, which loses all data that was not fsynced, and then
+ * restarts them.
+ */
 final class PowerCut implements Fault {
     private final Extent extent;
 
@@ -72,7 +75,7 @@ final class PowerCut implements Fault {
         }
     }
 
-    /** Who is struck. */
+    /** Selects the nodes that lose power. */
     enum Extent {
         FOLLOWER("a follower", true) {
             @Override

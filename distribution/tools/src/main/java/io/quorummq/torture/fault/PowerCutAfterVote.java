@@ -11,8 +11,8 @@ import java.util.Properties;
 import java.util.Set;
 
 /**
- * A leader dies, a follower votes for the other one, and its power goes right then. A vote that counted must be on its disk: else the
- * node could vote again in the same term, and two would lead.
+ * A fault that kills the leader and cuts a follower's power right after it has voted for the other follower. A vote
+ * that was counted must be on disk, or the node could vote again in the same term and two leaders could be elected.
  */
 final class PowerCutAfterVote implements Fault {
     private static final Duration CUT_MIN = Duration.ofMillis(1);
@@ -59,7 +59,10 @@ final class PowerCutAfterVote implements Fault {
         ground.awaitService();
     }
 
-    /** The last term in which the other one led, which it could only by that vote; 0 if it did not. */
+    /**
+     * Returns the last term in which the other follower was the leader, which was possible only with this vote, or 0 if
+     * it never was.
+     */
     private static long termOfLeaderUntilPowerIsCut(Ground ground, LocalNode voter, LocalNode next) throws Exception {
         var term = new long[1];
         Waits.until(
@@ -74,7 +77,10 @@ final class PowerCutAfterVote implements Fault {
         return term[0];
     }
 
-    /** The term is asked for first: a node that leads then does so in this term or a later one. */
+    /**
+     * Returns the node's term if it is the leader, or 0. The term is read first, so a node that then reports being the
+     * leader is so in that term or a later one.
+     */
     private static long termLed(LocalNode node) {
         try {
             var term = (long) node.metric("quorummq_raft_term{");

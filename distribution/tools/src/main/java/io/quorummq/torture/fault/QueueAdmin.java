@@ -15,15 +15,21 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Does to queues what an operator does, by CMQ's HTTP API or at the command line; repeats what was not answered. */
+/**
+ * Performs administrative operations on queues through the CMQ HTTP API or the CLI, and retries those that receive no
+ * response.
+ */
 final class QueueAdmin implements AutoCloseable {
-    /** A queue is gone, empty or there within this time, whatever the machine does beside it. */
+    /** The time within which a queue must be deleted, cleared or created, however busy the machine is. */
     private static final Duration DONE_MAX = Duration.ofSeconds(60);
 
-    /** The same for what takes many calls. */
+    /** The timeout for operations that take many calls. */
     private static final Duration HOLDS_MAX = Duration.ofMinutes(2);
 
-    /** There is no such queue, or one whose name differs in letter case alone; or there is one already. */
+    /**
+     * The error codes for a queue that does not exist, that differs from another only in letter case, or that already
+     * exists.
+     */
     private static final Set<Integer> DONE_ALREADY = Set.of(4440, 4460);
 
     private static final int PARALLEL_CALLS = 8;
@@ -40,7 +46,9 @@ final class QueueAdmin implements AutoCloseable {
         return cmq;
     }
 
-    /** Returns when it is done, be it by a call whose answer was lost; fails when it cannot be done. */
+    /**
+     * Retries an action until it has taken effect, possibly through a call whose response was lost. Fails on timeout.
+     */
     void perform(String what, Function<CmqClient, CompletableFuture<?>> action) throws Exception {
         Waits.until(ground, DONE_MAX, "'" + what + "' has not completed", () -> {
             try {
@@ -52,7 +60,7 @@ final class QueueAdmin implements AutoCloseable {
         });
     }
 
-    /** The same at the command line as often as by HTTP, as lots fall. */
+    /** Performs an action through either the CLI or HTTP, chosen at random with equal probability. */
     void change(Function<CmqClient, CompletableFuture<?>> byHttp, String... words) throws Exception {
         var what = "queue " + String.join(" ", words);
         if (ground.random().nextBoolean()) {
@@ -82,7 +90,7 @@ final class QueueAdmin implements AutoCloseable {
         }
     }
 
-    /** Fails when a call is answered as if there were a queue of this name. */
+    /** Fails if a call succeeds as if the queue still existed. */
     void requireMissing(String what, Function<CmqClient, CompletableFuture<?>> action) throws Exception {
         await("'" + what + "' has not received a response", unused -> {
             try {
@@ -94,7 +102,7 @@ final class QueueAdmin implements AutoCloseable {
         });
     }
 
-    /** What a call answers; fails when it is refused. */
+    /** Retries a call until it succeeds, and returns its response. Fails on timeout. */
     <T> T answer(String what, Function<CmqClient, CompletableFuture<T>> call) throws Exception {
         var answers = new ArrayList<T>();
         await("'" + what + "' has not received a response", unused -> {
@@ -104,13 +112,13 @@ final class QueueAdmin implements AutoCloseable {
         return answers.get(0);
     }
 
-    /** The number of messages in a queue, in any state. */
+    /** Returns the number of messages in a queue, in any state. */
     long messagesIn(String queue) throws ExecutionException, InterruptedException {
         var counts = cmq.queueAttributes(queue).get();
         return counts.activeMessages() + counts.inactiveMessages() + counts.delayedMessages();
     }
 
-    /** What somebody has set on a queue. */
+    /** Returns the configured attributes of a queue, without counts and timestamps. */
     Map<String, Object> settings(String queue) throws Exception {
         var settings = new TreeMap<>(
                 answer("show " + queue, client -> client.queueAttributes(queue)).members());
@@ -118,7 +126,7 @@ final class QueueAdmin implements AutoCloseable {
         return settings;
     }
 
-    /** Asks until it holds; what is not answered does not hold yet. */
+    /** Polls until the condition holds. A failed call counts as the condition not holding yet. */
     void await(String otherwise, Question question) throws Exception {
         Waits.until(ground, HOLDS_MAX, otherwise, () -> {
             try {
@@ -129,7 +137,7 @@ final class QueueAdmin implements AutoCloseable {
         });
     }
 
-    /** Something that a call answers. */
+    /** A condition that is evaluated with CMQ calls. */
     interface Question {
         boolean holds(CmqClient cmq) throws Exception;
     }

@@ -7,9 +7,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** A client creates temporary queues and auto-created durable queues until it is rejected. */
+/** A fault in which a client creates temporary queues and auto-created durable queues until it is rejected. */
 final class QueueLeak implements Fault {
-    /** Durable queues take much longer to create. Each connection starts with one, so that both kinds meet the limit. */
+    /**
+     * Durable queues take much longer to create. Each connection starts with one, so that both kinds reach the limit.
+     */
     private static final int DURABLE_EVERY = 10;
 
     @Override

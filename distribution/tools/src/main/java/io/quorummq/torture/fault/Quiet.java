@@ -5,7 +5,7 @@ import io.quorummq.torture.cluster.Need;
 import java.time.Duration;
 import java.util.Set;
 
-/** Nothing happens at all: what is lost or late now has no excuse. */
+/** A control case that injects no fault, so any loss or delay is a bug in normal operation. */
 final class Quiet implements Fault {
     private final Duration length;
 

@@ -26,7 +26,7 @@ final class RawAmqpSender {
         this.socket = socket;
     }
 
-    /** Returns when the node has accepted the message. */
+    /** Sends the message and returns when the node has accepted it. */
     static void send(LocalCluster cluster, LocalNode node, String queue, byte[] message) throws IOException {
         try (var socket = new Socket()) {
             socket.connect(node.socketAddress(Port.AMQP), RESPONSE_MILLIS_MAX);

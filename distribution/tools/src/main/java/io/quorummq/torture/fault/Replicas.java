@@ -12,14 +12,20 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** What an operator does with the replicas of a cluster: compares them, and puts an empty one into the place of a lost one. */
+/**
+ * Performs an operator's tasks on the replicas of a cluster: comparing them, and replacing a lost replica with an empty
+ * one.
+ */
 final class Replicas {
     private static final Duration EQUAL_MAX = Duration.ofMinutes(3);
     private static final Duration REPLACED_MAX = Duration.ofMinutes(5);
 
     private Replicas() {}
 
-    /** Waits until all replicas have the same files, read again from their disks; damage is repaired meanwhile, by itself. */
+    /**
+     * Waits until all replicas have identical files, as reread from their disks. Any corruption is repaired
+     * automatically in the meantime.
+     */
     static void awaitEqual(Ground ground) throws Exception {
         var last = new AtomicReference<>("");
         if (!Waits.holdsWithin(ground, EQUAL_MAX, () -> {
@@ -37,8 +43,8 @@ final class Replicas {
     }
 
     /**
-     * Puts a node that is stopped, and whose data are gone or of no use, back as a new member. Its data directory stays, being a disk
-     * of its own perhaps.
+     * Adds a stopped node whose data is lost or unusable back to the cluster as a new member. Its data directory is
+     * emptied but kept, because it may be a mount point.
      */
     static void replace(Ground ground, LocalNode lost) throws Exception {
         empty(lost.data());
@@ -58,7 +64,10 @@ final class Replicas {
         ground.awaitWhole();
     }
 
-    /** The command waits for the node, which is started as soon as it is let in. */
+    /**
+     * Runs the replace command in the background, because it waits for the node, which can start only once it has been
+     * admitted.
+     */
     private static CompletableFuture<Outcome> commanded(Ground ground, LocalNode by, LocalNode lost) {
         var done = new CompletableFuture<Outcome>();
         var thread = new Thread(
@@ -75,7 +84,7 @@ final class Replicas {
         return done;
     }
 
-    /** Deletes all that is in a directory, not the directory. */
+    /** Deletes the contents of a directory but not the directory itself. */
     static void empty(Path directory) throws IOException {
         try (var files = Files.walk(directory)) {
             for (var file : files.sorted(Comparator.reverseOrder())

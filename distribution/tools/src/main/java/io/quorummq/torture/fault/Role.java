@@ -4,16 +4,16 @@ package io.quorummq.torture.fault;
 import io.quorummq.torture.cluster.LocalNode;
 import java.time.Duration;
 
-/** Which node a fault strikes, by what it is doing. */
+/** Selects the node that a fault targets by its Raft role. */
 public enum Role {
-    /** The one that leads. */
+    /** The current leader. */
     LEADER {
         @Override
         public LocalNode draw(Ground ground) throws InterruptedException {
             return ground.cluster().awaitLeader(LEADER_MAX);
         }
     },
-    /** One that does not, drawn by lot. */
+    /** A randomly chosen follower. */
     FOLLOWER {
         @Override
         public LocalNode draw(Ground ground) throws InterruptedException {
@@ -27,10 +27,10 @@ public enum Role {
 
     private static final Duration LEADER_MAX = Duration.ofMinutes(1);
 
-    /** The node that it is now. */
+    /** Returns a node that currently has this role. */
     public abstract LocalNode draw(Ground ground) throws InterruptedException;
 
-    /** As it stands in the name of a fault. */
+    /** Returns the role as it appears in the name of a fault. */
     String word() {
         return this == LEADER ? "leader" : "follower";
     }

@@ -6,7 +6,7 @@ import io.quorummq.torture.cluster.Need;
 import java.time.Duration;
 import java.util.Set;
 
-/** Every node is stopped as an operator would, for an upgrade, and started again when it has ended: one after the other. */
+/** A fault that gracefully stops and restarts one node after another, as an operator would for an upgrade. */
 final class RollingRestart implements Fault {
     private static final Duration STOP_MAX = Duration.ofMinutes(1);
 

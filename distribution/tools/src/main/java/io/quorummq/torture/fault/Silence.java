@@ -5,9 +5,14 @@ import io.quorummq.torture.cluster.Need;
 import java.time.Duration;
 import java.util.Set;
 
-/** Machines vanish without a word, as when a cable is pulled: first one with consumers on it, then the leader's. */
+/**
+ * A fault in which machines silently become unreachable, as when a cable is pulled: first one that runs consumers, then
+ * that of the leader.
+ */
 final class Silence implements Fault {
-    /** Clients go on within ten seconds; this leaves room for a machine with much else to do, and none for a minute's silence. */
+    /**
+     * Clients fail over within ten seconds. This limit allows for a busy machine but still catches a one-minute outage.
+     */
     private static final Duration SERVICE_MAX = Duration.ofSeconds(25);
 
     @Override

@@ -6,8 +6,9 @@ import java.time.Duration;
 import java.util.Set;
 
 /**
- * Each fsync of one node takes long, as on a disk that is about to die. A slow follower must not slow the confirms: a majority is fast. How
- * fast they come is compared with the rate right before and right after, the lower of both, since the machine may be busy with other things.
+ * A fault that makes every fsync of one node slow, as on a failing disk. A slow follower must not slow down
+ * confirmations, because a majority is still fast. The confirmation rate is compared with the lower of the rates
+ * immediately before and after, since the machine may be busy with other work.
  */
 final class SlowSync implements Fault {
     private static final Duration SLOW_MIN = Duration.ofMillis(20);
@@ -62,7 +63,7 @@ final class SlowSync implements Fault {
         }
     }
 
-    /** Gives how many confirms came in a second while a disk was slow. */
+    /** Slows down one disk and returns the confirmations per second during that time. */
     private double slowed(Ground ground) throws Exception {
         var node = role.draw(ground);
         var slow = ground.draw(SLOW_MIN, SLOW_MAX);

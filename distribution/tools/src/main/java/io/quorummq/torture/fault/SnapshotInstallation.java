@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * A follower is away until the others' logs do not reach back to it, so that it needs the files of another node; while these travel, the
- * receiver or the node that leads is killed, as drawn.
+ * A fault that keeps a follower down until the other nodes have purged the log entries that it needs, which forces a
+ * snapshot transfer. During the transfer, either the follower or the leader is killed, chosen at random.
  */
 final class SnapshotInstallation implements Fault {
     private static final int BALLAST_MEGABYTES = 16;
@@ -62,7 +62,7 @@ final class SnapshotInstallation implements Fault {
         }
     }
 
-    /** Until the file of the log that each of the others writes to now is gone. */
+    /** Adds data until each of the other nodes has purged its current Raft log segment. */
     private static void awaitPurge(Ground ground, Ballast ballast, List<LocalNode> others) throws Exception {
         var newest = new HashMap<LocalNode, Long>();
         for (var node : others) {

@@ -11,17 +11,17 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * All nodes together have a quarter of a processor, as in containers with a tight limit: everything is slow, and nobody is dead. Whoever
- * leads has to go on leading, or be followed by one that does.
+ * A fault that limits all nodes together to a quarter of a CPU, as in containers with a tight limit, so that everything
+ * is slow but no node is down. The leader must remain the leader, or be replaced by one that does.
  */
 final class Starve implements Fault {
     private static final double PROCESSORS = 0.25;
-    /** Fifty by each protocol. */
+    /** Fifty messages per second for each protocol. */
     private static final double MESSAGES_PER_SECOND = 150;
 
     private static final int ELECTIONS_MAX = 1;
     private static final Duration WAIT_MAX = Duration.ofSeconds(10);
-    /** A node that follows has begun to rehearse by then. */
+    /** A follower has started its warm-up by this time. */
     private static final Duration REHEARSAL_BEGINS = Duration.ofSeconds(3);
 
     private final Duration length;
@@ -72,7 +72,10 @@ final class Starve implements Fault {
         ground.awaitService();
     }
 
-    /** What a node does once after its start takes seconds of a processor: of its own elsewhere, here of the one that all share. */
+    /**
+     * Waits for the warm-ups that nodes run once after startup. They take seconds of CPU time, which in production is
+     * the node's own but here would come from the shared limit.
+     */
     private static void awaitRehearsals(Ground ground) throws Exception {
         ground.pause(REHEARSAL_BEGINS);
         for (var node : ground.cluster().nodes()) {
@@ -80,7 +83,10 @@ final class Starve implements Fault {
         }
     }
 
-    /** What a killed process left of its rehearsal does not count: a node that leads at once lets it lie. */
+    /**
+     * Returns whether the node is warming up. Files left over from a killed process's warm-up are ignored, because a
+     * node that immediately becomes the leader does not remove them.
+     */
     private static boolean rehearses(LocalNode node) throws IOException {
         var begun =
                 ProcessHandle.of(node.pid()).flatMap(process -> process.info().startInstant());

@@ -7,7 +7,10 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Set;
 
-/** Nodes are killed and started as the lot falls, now one, now most of them, faster than they can settle. */
+/**
+ * A fault that kills and starts nodes at random, faster than the cluster can stabilize. Sometimes one node is down and
+ * sometimes a majority.
+ */
 final class Storm implements Fault {
     private static final Duration CALM_MIN = Duration.ofSeconds(1);
     private static final Duration CALM_MAX = Duration.ofSeconds(5);

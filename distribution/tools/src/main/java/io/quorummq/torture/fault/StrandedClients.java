@@ -17,18 +17,21 @@ import java.util.Map;
 import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
 import org.apache.qpid.jms.JmsConnectionFactory;
 
-/** A client of each JMS library whose node vanishes without a word: it goes on with the same connection at the next leader. */
+/**
+ * One client of each JMS library whose node silently becomes unreachable. Each must fail over to the new leader and
+ * continue with the same JMS connection.
+ */
 final class StrandedClients implements AutoCloseable {
     private final List<Client> clients = new ArrayList<>();
 
-    /** Each has fetched a message ahead, and has not looked at it. */
+    /** Connects the clients. Each has prefetched one message that the application has not received yet. */
     StrandedClients(Access access) throws JMSException {
         for (var library : libraries(access).entrySet()) {
             clients.add(Client.of(connected(library.getValue(), access), "stranded-" + library.getKey()));
         }
     }
 
-    /** The libraries, with the addresses that the manual names. */
+    /** Returns a connection factory for each library, using the URIs that the manual recommends. */
     private static Map<String, ConnectionFactory> libraries(Access access) throws JMSException {
         var libraries = new LinkedHashMap<String, ConnectionFactory>();
         libraries.put("core", new ActiveMQConnectionFactory(access.coreUri()));
@@ -44,7 +47,7 @@ final class StrandedClients implements AutoCloseable {
         return connection;
     }
 
-    /** Fails if one of them does not go on within this time, each. */
+    /** Fails unless each client resumes within the given time. */
     void requireGoOn(Duration max) throws JMSException {
         for (var client : clients) {
             client.requireMessage(max);
@@ -53,7 +56,10 @@ final class StrandedClients implements AutoCloseable {
         }
     }
 
-    /** A first connection passes over a host that is silent, with which these addresses begin; fails if it takes longer. */
+    /**
+     * Checks that an initial connection skips the unreachable host with which the given endpoints begin, and fails if
+     * connecting takes longer than the given time.
+     */
     static void requireConnections(Access access, Duration max) throws JMSException {
         for (var library : libraries(access).entrySet()) {
             var begun = System.nanoTime();
@@ -73,7 +79,7 @@ final class StrandedClients implements AutoCloseable {
         }
     }
 
-    /** One connection, and what was made of it. */
+    /** A connection with its session, producer and consumer. */
     private record Client(
             String queue, Connection connection, Session session, MessageProducer producer, MessageConsumer consumer) {
         static Client of(Connection connection, String queue) throws JMSException {
@@ -84,7 +90,10 @@ final class StrandedClients implements AutoCloseable {
             return new Client(queue, connection, session, producer, session.createConsumer(destination));
         }
 
-        /** A core client is told when the answer to a send was lost with the connection, and repeats it. */
+        /**
+         * Sends a message and retries once, because the core client reports an error if the response to a send was lost
+         * with the connection.
+         */
         void sendAgain() throws JMSException {
             try {
                 producer.send(session.createTextMessage("and on"));

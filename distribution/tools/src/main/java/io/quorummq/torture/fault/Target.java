@@ -10,9 +10,12 @@ import java.util.ArrayList;
 import java.util.Locale;
 import java.util.random.RandomGenerator;
 
-/** Which of a node's files a bit is flipped in. */
+/** The kind of file in which a bit is flipped. */
 enum Target {
-    /** Not in the last entries: what is damaged there cannot be told from a write that a power cut tore. */
+    /**
+     * The Raft log, excluding its last entries, where corruption cannot be distinguished from a write torn by a power
+     * failure.
+     */
     LOG("the Raft log", true) {
         @Override
         FlippedBit flip(NodeFiles files, RandomGenerator random) throws IOException {
@@ -34,7 +37,7 @@ enum Target {
             return FlippedBit.in(newest, random.nextLong(Files.size(newest)), random.nextInt(Byte.SIZE));
         }
     },
-    /** Of what was written before the last checkpoint: what is later is written again from the log at the start. */
+    /** A data file written before the last checkpoint. Later writes are replayed from the Raft log at startup. */
     DATA("the queue data files", false) {
         @Override
         FlippedBit flip(NodeFiles files, RandomGenerator random) throws IOException {
@@ -63,14 +66,14 @@ enum Target {
         this.isRefused = isRefused;
     }
 
-    /** Flips one bit, drawn; the node must be stopped. */
+    /** Flips one random bit. The node must be stopped. */
     abstract FlippedBit flip(NodeFiles files, RandomGenerator random) throws IOException;
 
     String about() {
         return about;
     }
 
-    /** Whether a node with such damage does not start at all. */
+    /** Returns whether this kind of corruption prevents a node from starting. */
     boolean isRefused() {
         return isRefused;
     }
@@ -79,7 +82,9 @@ enum Target {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /** A file of the log is longer than what was written to it; behind that it is zero. */
+    /**
+     * Returns the number of bytes written to a Raft log segment. The file is longer than that, and the rest is zeros.
+     */
     private static long written(Path segment) throws IOException {
         try (var channel = FileChannel.open(segment)) {
             var piece = ByteBuffer.allocate(PIECE);
@@ -87,7 +92,7 @@ enum Target {
                 var start = Math.max(0, end - PIECE);
                 piece.clear().limit((int) (end - start));
                 while (piece.hasRemaining() && channel.read(piece, start + piece.position()) >= 0) {
-                    // goes on until the piece is full
+                    // Keep reading until the buffer is full.
                 }
                 for (int at = piece.position() - 1; at >= 0; at--) {
                     if (piece.get(at) != 0) {

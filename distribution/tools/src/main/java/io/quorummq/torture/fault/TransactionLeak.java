@@ -11,14 +11,17 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 
-/** A client sends more than the limits allow without committing: first in one transaction, and then in many. */
+/**
+ * A fault in which a client sends more than the limits allow without committing: first in one transaction, and then in
+ * many.
+ */
 final class TransactionLeak implements Fault {
     private static final String QUEUE = "leak-transactions";
 
     /** Even a paged message is charged a tenth of this, and open transactions may use less than a tenth of the heap. */
     private static final int HEAP_BYTES_PER_MESSAGE = 5000;
 
-    /** Each of so many transactions is small enough by itself. */
+    /** With this many transactions, each one is below the limit for a single transaction. */
     private static final int MANY = 32;
 
     private static final int RECEIVED_PER_COMMIT = 500;
@@ -55,7 +58,11 @@ final class TransactionLeak implements Fault {
         }
     }
 
-    /** @param protocols one transaction is opened over each */
+    /**
+     * Sends more than the limits allow and verifies the result.
+     *
+     * @param protocols one transaction is opened over each element
+     */
     private static void overfill(Ground ground, QueueAdmin admin, String what, List<JmsProtocol> protocols)
             throws Exception {
         ground.broken();
@@ -95,7 +102,10 @@ final class TransactionLeak implements Fault {
         });
     }
 
-    /** A failure also states how many messages the queue delivers, which tells a wrong count from lost messages. */
+    /**
+     * Fails unless the queue reports the committed number of messages. The failure also states how many messages the
+     * queue delivers, which distinguishes a wrong count from lost messages.
+     */
     private static void requireCount(Ground ground, QueueAdmin admin, LocalNode leader, long committed)
             throws Exception {
         try {

@@ -6,7 +6,7 @@ import io.quorummq.torture.cluster.Need;
 import java.time.Duration;
 import java.util.Set;
 
-/** The leadership is handed to a follower by the operator's command. */
+/** A fault that transfers leadership to a follower with the operator's command. */
 final class Transfer implements Fault {
     private static final Duration LEADER_MAX = Duration.ofSeconds(30);
 
@@ -30,7 +30,7 @@ final class Transfer implements Fault {
         to(Role.FOLLOWER.draw(ground), ground);
     }
 
-    /** Hands the leadership to this node, unless it leads. */
+    /** Transfers leadership to the given node, unless it is already the leader. */
     static void to(LocalNode next, Ground ground) throws Exception {
         var leader = Role.LEADER.draw(ground);
         if (leader == next) {

@@ -10,13 +10,13 @@ import java.nio.channels.SocketChannel;
 import java.util.ArrayList;
 import java.util.List;
 
-/** AMQP connections that send the SASL header and never log in. */
+/** A set of AMQP connections that send the SASL header and never log in. */
 final class UnauthenticatedSockets implements AutoCloseable {
     private static final byte[] SASL_HEADER = {'A', 'M', 'Q', 'P', 3, 1, 0, 0};
     private static final int RESPONSE_MILLIS_MAX = 60_000;
     private static final int BATCH = 50;
 
-    /** So many would fill the default heap. */
+    /** This many connections would fill the default heap. */
     private static final int OPEN_MAX = 5000;
 
     /** The node has a limit if it closes this many while the number of open connections does not grow. */
@@ -50,7 +50,10 @@ final class UnauthenticatedSockets implements AutoCloseable {
         return "%d unauthenticated connections, of which the leader kept at most %d open".formatted(opened, mostOpen);
     }
 
-    /** Waits for the node to respond or to close the connection, so that none is counted while it waits to be accepted. */
+    /**
+     * Opens a connection and waits for the node to respond or close it, so that a connection still waiting to be
+     * accepted is not counted.
+     */
     private void openOne() throws IOException {
         var channel = SocketChannel.open(node.socketAddress(Port.AMQP));
         open.add(channel);

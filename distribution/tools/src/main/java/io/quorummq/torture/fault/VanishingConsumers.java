@@ -14,7 +14,10 @@ import java.time.Duration;
 import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
 import org.apache.qpid.jms.JmsConnectionFactory;
 
-/** Consumers by core and by AMQP whose machine vanishes when they have fetched messages ahead: others get these soon. */
+/**
+ * Core and AMQP consumers that become unreachable after they have prefetched messages. Those messages must soon be
+ * redelivered to other consumers.
+ */
 final class VanishingConsumers {
     private static final int MESSAGES = 20;
     private static final Duration COMES_AGAIN_MAX = Duration.ofSeconds(30);
@@ -27,7 +30,7 @@ final class VanishingConsumers {
         this.access = access;
     }
 
-    /** Of this node, which leads; it is reached by all again afterwards. */
+    /** Runs the check against the given leader, which is reachable by all clients again afterward. */
     void of(LocalNode leader) throws IOException, JMSException {
         int core = freePort();
         int amqp = freePort();
@@ -66,7 +69,7 @@ final class VanishingConsumers {
         }
     }
 
-    /** Looks at the first one, and says nothing of it. */
+    /** Receives the first message without acknowledging it, so that the others are prefetched. */
     private static void fetchAhead(Connection connection, String queue) throws JMSException {
         var session = connection.createSession(Session.CLIENT_ACKNOWLEDGE);
         require(session.createConsumer(session.createQueue(queue)).receive(COMES_AGAIN_MAX.toMillis()) != null, queue);

@@ -4,23 +4,23 @@ package io.quorummq.torture.fault;
 import io.quorummq.torture.cluster.LocalNode;
 import java.time.Duration;
 
-/** What faults wait for; in vain is a failure of what was promised. */
+/** Helpers with which faults wait for conditions. A timeout counts as a violated guarantee. */
 final class Waits {
-    /** Within this time a cluster is whole again, and whoever is to end has ended. */
+    /** The time within which a cluster must be healthy again, and a node that is expected to exit must have exited. */
     static final Duration WHOLE_MAX = Duration.ofSeconds(90);
 
     private static final Duration POLL = Duration.ofMillis(100);
 
     private Waits() {}
 
-    /** Fails, naming what did not come, after so long. */
+    /** Waits until the condition holds, and fails with the given description after the timeout. */
     static void until(Ground ground, Duration max, String what, Condition condition) throws Exception {
         if (!holdsWithin(ground, max, condition)) {
             throw new FaultFailure("after %d s %s".formatted(max.toSeconds(), what));
         }
     }
 
-    /** Whether it came to hold in that time. */
+    /** Returns whether the condition became true within the given time. */
     static boolean holdsWithin(Ground ground, Duration max, Condition condition) throws Exception {
         var end = System.nanoTime() + max.toNanos();
         while (!condition.holds()) {
@@ -32,7 +32,7 @@ final class Waits {
         return true;
     }
 
-    /** A node ends by itself; gives its exit code. */
+    /** Waits for a node to exit on its own, and returns its exit code. */
     static int end(Ground ground, LocalNode node, String why) throws Exception {
         until(
                 ground,
@@ -42,7 +42,7 @@ final class Waits {
         return node.exitCode().orElseThrow();
     }
 
-    /** What is waited for. */
+    /** A condition to wait for. */
     interface Condition {
         boolean holds() throws Exception;
     }

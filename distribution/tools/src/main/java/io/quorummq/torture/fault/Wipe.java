@@ -6,8 +6,8 @@ import io.quorummq.torture.cluster.Need;
 import java.util.Set;
 
 /**
- * A node loses its disk: it must refuse to vote as who it was, and comes back as a new member, which is filled by the others under load
- * and can lead.
+ * A fault that wipes a node's data. The node must refuse to vote under its old identity. It then rejoins as a new
+ * member, is replicated to by the others under load, and must be able to become the leader.
  */
 final class Wipe implements Fault {
     private final Role role;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** The faults, one class for each: what is broken, and how it is mended. */
+/** The faults, each in one class that injects and repairs it. */
 @NullMarked
 package io.quorummq.torture.fault;
 

@@ -4,7 +4,7 @@ package io.quorummq.torture.history;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/** What was received and belongs to no message that was sent. */
+/** Records received messages that do not correspond to any sent message. */
 final class Aliens {
     private static final int TEXT_SHOWN_MAX = 80;
 

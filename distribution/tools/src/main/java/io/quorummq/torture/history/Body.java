@@ -8,8 +8,8 @@ import java.util.SplittableRandom;
 import java.util.zip.CRC32C;
 
 /**
- * The text of a message, made from its name: a checksum, the name, and letters that differ from message to message, so
- * that bodies which were cut off, mixed or swapped in part are told from whole ones.
+ * Generates and verifies message bodies. A body is derived from the message's name and consists of a checksum, the
+ * name, and padding that differs between messages, so that truncated, mixed or partly swapped bodies are detected.
  */
 public final class Body {
     private static final HexFormat HEX = HexFormat.of();
@@ -20,7 +20,7 @@ public final class Body {
 
     private Body() {}
 
-    /** A body of ASCII of this length, or a few letters longer where the name needs them. */
+    /** Returns an ASCII body of the given length, or slightly longer if the name requires it. */
     public static String of(String name, int length) {
         if (length > BODY_LENGTH_MAX || name.isEmpty() || name.indexOf(END_OF_NAME) >= 0) {
             throw new IllegalArgumentException(
@@ -32,7 +32,7 @@ public final class Body {
         return checksum(rest) + rest;
     }
 
-    /** The name of the message whose body this is; empty if any of it is not as it was made. */
+    /** Returns the name of the message that has this body, or empty if the body is corrupt. */
     public static Optional<String> name(String body) {
         if (body.length() <= CHECKSUM_LENGTH) {
             return Optional.empty();

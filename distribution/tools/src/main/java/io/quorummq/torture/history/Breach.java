@@ -1,33 +1,33 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.torture.history;
 
-/** A way in which a broker can break its promises. */
+/** The ways in which a broker can violate its delivery guarantees. */
 public enum Breach {
-    /** Its send was acknowledged, and nobody received it until the queues were empty. */
+    /** The send was acknowledged, but the message had not been received when the queues were empty. */
     LOST("acknowledged but never received"),
-    /** Nobody ever began to send it. */
+    /** The message was received, but no client ever tried to send it. */
     UNEXPECTED("received but never sent"),
-    /** Its body is not what was sent. */
+    /** The received body differs from the one that was sent. */
     CORRUPT("received with a corrupt body"),
-    /** Its sender took it back, and it came nevertheless. */
+    /** The message was received although its sender rolled it back. */
     WITHDRAWN("received although rolled back by the sender"),
-    /** It came before its sender asked to commit it. */
+    /** The message was received before its sender requested the commit. */
     UNCOMMITTED("received before the commit was requested"),
-    /** Some of a transaction came, and some of it never. */
+    /** Some messages of a transaction were received, and others never were. */
     TORN("missing from a partially delivered transaction"),
-    /** It was handed out, nobody deleted it, and it was never handed out again. */
+    /** The message was delivered and never deleted, but it was never redelivered. */
     VANISHED("received and never deleted, but not redelivered"),
-    /** It came to somebody who asked for it after its delete had been acknowledged. */
+    /** The message was delivered to a client that requested it after its deletion had been acknowledged. */
     UNDONE("redelivered after an acknowledged delete"),
-    /** It was in the queue twice, and its duplicate id should have prevented that. */
+    /** The message was stored twice, which its duplicate detection ID should have prevented. */
     TWICE("stored twice despite a duplicate detection ID"),
-    /** It was handed to two clients at a time. */
+    /** The message was held by two clients at the same time. */
     SHARED("delivered to a second client while the first still held it"),
-    /** It came before its delay had passed. */
+    /** The message was received before its delay had expired. */
     EARLY("received before they were due"),
-    /** It came after a message that the same producer sent later. */
+    /** The message was received after a message that the same producer sent later. */
     DISORDERED("received after a later message of the same producer"),
-    /** A receipt handle was accepted although a newer one was out. */
+    /** A receipt handle was accepted although a newer one had been issued. */
     STALE_HANDLE("deleted with a stale receipt handle");
 
     private final String words;
@@ -36,7 +36,7 @@ public enum Breach {
         this.words = words;
     }
 
-    /** What is wrong with such messages, to be read after their number. */
+    /** Returns a description of the affected messages, phrased to follow their count. */
     public String words() {
         return words;
     }

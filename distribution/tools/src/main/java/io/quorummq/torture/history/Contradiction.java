@@ -1,7 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.torture.history;
 
-/** A client told the {@link History} what cannot be: a fault of the load, not of the cluster. */
+/**
+ * Thrown when a client reports an impossible event to the {@link History}. This indicates a bug in the load generator,
+ * not in the cluster.
+ */
 public final class Contradiction extends IllegalStateException {
     private static final long serialVersionUID = 1L;
 

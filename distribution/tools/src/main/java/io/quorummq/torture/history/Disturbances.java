@@ -6,27 +6,27 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The times in which something was broken, known late or early. */
+/** The periods during which the cluster was disrupted. A period may be reported as it begins or afterward. */
 final class Disturbances {
     static final long NEVER = Long.MAX_VALUE;
-    /** For so long after something was broken a client may go on with a session that is gone. */
+    /** For this long after a disruption, a client may keep using a session that no longer exists. */
     static final long FELT_NANOS_MAX = 90_000_000_000L;
 
-    /** The beginning and the end of each, which do not overlap. */
+    /** Maps the start of each period to its end. The periods do not overlap. */
     private final TreeMap<Long, Long> ends = new TreeMap<>();
 
-    /** When each began, those within another one included. */
+    /** The start times of all disruptions, including those that began during another. */
     private final List<Long> beginnings = new ArrayList<>();
 
     private long brokenSince = NEVER;
 
-    /** Something is broken from now on, if it is not already. */
+    /** Records that a disruption begins now, possibly during an ongoing one. */
     synchronized void begin(long now) {
         brokenSince = Math.min(brokenSince, now);
         beginnings.add(now);
     }
 
-    /** All is mended. */
+    /** Records that all ongoing disruptions have ended. */
     synchronized void end(long now) {
         if (brokenSince != NEVER) {
             merge(brokenSince, now);
@@ -34,7 +34,7 @@ final class Disturbances {
         }
     }
 
-    /** Something was broken in this time, both ends inclusive. */
+    /** Records a disruption during the given period, with both bounds inclusive. */
     synchronized void add(long from, long until) {
         if (isCalm(from, until)) {
             beginnings.add(from);
@@ -55,13 +55,16 @@ final class Disturbances {
         ends.put(begin, end);
     }
 
-    /** Whether nothing was broken at any moment of this time, both ends inclusive. */
+    /** Returns whether there was no disruption at any point in the given period, with both bounds inclusive. */
     synchronized boolean isCalm(long from, long until) {
         Map.Entry<Long, Long> before = ends.floorEntry(until);
         return brokenSince > until && (before == null || before.getValue() < from);
     }
 
-    /** Since when nothing was broken at that time; the time itself if something was. */
+    /**
+     * Returns the start of the undisrupted period that contains the given time, or that time itself if it falls within
+     * a disruption.
+     */
     synchronized long calmSince(long time) {
         Map.Entry<Long, Long> before = ends.floorEntry(time);
         if (brokenSince <= time) {
@@ -70,7 +73,10 @@ final class Disturbances {
         return before == null ? Long.MIN_VALUE : Math.min(before.getValue(), time);
     }
 
-    /** When something began to break whose consequences may have been felt from that time on, in order. */
+    /**
+     * Returns, in ascending order, the start times of the disruptions that may still have affected clients at or after
+     * the given time.
+     */
     synchronized long[] feltFrom(long from) {
         return beginnings.stream()
                 .mapToLong(begin -> begin)

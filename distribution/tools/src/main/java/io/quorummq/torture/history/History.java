@@ -16,14 +16,18 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What clients were told and what they saw, told by many threads. A send that was not acknowledged has an unknown outcome: it
- * may be received or not. A message whose send failed, was repeated, or lasted while something was broken may be stored
- * twice, as clients send again on their own, unless it carries a duplicate id.
+ * A thread-safe record of the operations that clients performed and the results that they observed. A send that was not
+ * acknowledged has an unknown outcome: the message may or may not be received. A message whose send failed, was
+ * retried, or overlapped a disruption may be stored twice, because clients resend automatically, unless it has a
+ * duplicate detection ID.
  *
- * <p>About 125 bytes for each message that was received once; bodies and names are not kept.
+ * <p>The history takes about 125 bytes for each message that was received once. Bodies and names are not stored.
  */
 public final class History {
-    /** The cluster's clock may be a little faster than ours while it is drawn, and a protocol may count in other units. */
+    /**
+     * Only this share of a lease is relied on, because the cluster's clock may run slightly faster than ours while it
+     * is being adjusted, and a protocol may use different time units.
+     */
     private static final int LEASE_CERTAIN_PERCENT = 90;
 
     private static final Duration LEASE_UNCERTAIN = Duration.ofMillis(500);
@@ -41,18 +45,18 @@ public final class History {
     private final AtomicLong deleted = new AtomicLong();
     private volatile long backup = NEVER;
 
-    /** All times are of this clock, which never goes back. */
+    /** Creates a history that takes all times from the given monotonic clock. */
     public History(LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
         this.start = nanoTime.getAsLong();
     }
 
-    /** The time to give to {@link #received}, in nanoseconds. */
+    /** Returns the current time in nanoseconds, as expected by {@link #received}. */
     public long now() {
         return nanoTime.getAsLong() - start;
     }
 
-    /** To be called before the send begins, and once more before its sender sends the same message again. */
+    /** Records a send. Must be called before the send begins, and again before each retry of the same message. */
     public void sending(Sent sent) {
         var now = now();
         var due = now + Math.max(0, sent.delay().minus(sent.earlyMax()).toNanos());
@@ -67,12 +71,15 @@ public final class History {
         return name == null ? null : transactions.computeIfAbsent(name, Transaction::new);
     }
 
-    /** To be called before a transaction is committed: what was sent in it may be received from now on. */
+    /**
+     * Records a commit request, after which the transaction's messages may be received. Must be called before the
+     * commit.
+     */
     public void committing(String transaction) {
         transactions.computeIfAbsent(transaction, Transaction::new).committing(now());
     }
 
-    /** The send, or the commit, was acknowledged: from now on the message must not be lost. */
+    /** Records that the send or the commit was acknowledged. From now on, the message must not be lost. */
     public void acknowledged(String name) {
         if (lives.get(name).acknowledged(now())) {
             acknowledged.incrementAndGet();
@@ -80,64 +87,74 @@ public final class History {
     }
 
     /**
-     * The message was sent without asking for an acknowledgement, and a later send over the same connection has now been
-     * acknowledged. It may have been rejected unnoticed, but if it is received, it must be in order.
+     * Records that the message was sent without requesting an acknowledgment, and that a later send over the same
+     * connection has now been acknowledged. The message may have been rejected unnoticed, but if it is received, it
+     * must be in order.
      */
     public void streamed(String name) {
         lives.get(name).streamed(now());
     }
 
     /**
-     * The send failed, or its outcome will never be known. If nobody broke anything something is broken nevertheless, and
-     * other clients may have noticed it, too.
+     * Records that the send failed or that its outcome will never be known. This counts as a disruption even if no
+     * fault was injected, because other clients may have been affected too.
      */
     public void failed(String name) {
         var now = now();
         disturbances.add(lives.get(name).failed(now), now);
     }
 
-    /** Its sender gave it up before it asked for a commit, however that ends: it must never be received. */
+    /**
+     * Records that the sender rolled the message back before requesting a commit. Whatever the outcome of the rollback,
+     * the message must never be received.
+     */
     public void withdrawn(String name) {
         lives.get(name).withdrawn(now());
     }
 
-    /** Something is broken on purpose from now on, until {@link #healed}; may be called again in between. */
+    /** Records that a fault is being injected, from now until {@link #healed}. May be called again in between. */
     public void broken() {
         disturbances.begin(now());
     }
 
-    /** The cluster serves again. */
+    /** Records that the cluster is available again. */
     public void healed() {
         disturbances.end(now());
     }
 
     /**
-     * Something was not in order since then, for instance because a client was refused, or another node came to lead
-     * without being made to. May be told late: it is judged in the end.
+     * Records an unplanned disruption since the given time, for example a rejected client or a spontaneous leader
+     * change. It may be reported late, because the history is checked only at the end.
      */
     public void disturbed(long since) {
         disturbances.add(since, now());
     }
 
-    /** The cluster was restored from a backup whose making began then: what was acknowledged later may be lost. */
+    /**
+     * Records that the cluster was restored from a backup that began at the given time. Messages acknowledged after
+     * that time may be lost.
+     */
     public void restored(long backupBegan) {
         backup = backupBegan;
     }
 
     /**
-     * This consumer, which is alone on its queue and used by one thread, connects: from now on what it receives first is
-     * to come in the order in which its producers sent it. To be called again when it lost its connection or an answer.
+     * Records that an exclusive, single-threaded consumer has connected. From now on, its first deliveries must be in
+     * the order in which each producer sent them. Must be called again after the consumer has lost its connection or a
+     * response.
      */
     public void ordered(String consumer) {
         order.connected(consumer, now());
     }
 
     /**
-     * The message was handed out.
+     * Records a delivery.
      *
-     * @param by which client it was handed to
-     * @param asked when the client began to ask for it; what is answered later may have been decided earlier
-     * @param lease for how long nobody else may get it, if it was pulled; null if it was pushed to a session
+     * @param by the client that received the message
+     * @param asked when the client began the request; the broker may have made its decision at any time between
+     *     then and the response
+     * @param lease how long no other client may receive the message, if it was pulled; null if it was pushed to a
+     *     session
      */
     public void received(String by, String name, long asked, @Nullable Duration lease) {
         var now = now();
@@ -151,7 +168,7 @@ public final class History {
         }
     }
 
-    /** One text for each client, not for each message. */
+    /** Interns the client name, so that there is one string per client rather than per message. */
     private String clientNamed(String by) {
         return clients.computeIfAbsent(by, name -> name);
     }
@@ -161,18 +178,21 @@ public final class History {
         return asked + Math.max(0, certain.toNanos());
     }
 
-    /** Something was handed out that no sender can have sent. */
+    /** Records a delivery with a body that no producer can have sent. */
     public void corrupt(String by, String text) {
         aliens.corrupt(by, text, now());
     }
 
-    /** To be called before a delete, or the acknowledgement of a delivery, begins: the message may be gone now. */
+    /**
+     * Records that the messages may be deleted from now on. Must be called before a delete or an acknowledgment of a
+     * delivery begins.
+     */
     public void deleting(String by, Collection<String> names) {
         var now = now();
         names.forEach(name -> lives.find(name).ifPresent(life -> life.deleting(name, by, now)));
     }
 
-    /** The delete was acknowledged: whoever asks from now on may not be given the message. */
+    /** Records that the delete was acknowledged. Requests that begin from now on must not receive the messages. */
     public void deleted(String by, Collection<String> names) {
         var now = now();
         names.forEach(name -> lives.find(name).ifPresent(life -> life.deleted(name, by, now)));
@@ -180,31 +200,37 @@ public final class History {
     }
 
     /**
-     * The delete was refused, because the client does not hold the message any more: it did not delete it. To be told only
-     * by a client that does not ask twice by its own doing.
+     * Records that the delete was rejected, and had no effect, because the client no longer holds the messages. Only
+     * clients that do not retry automatically may report this.
      */
     public void deleteRefused(String by, Collection<String> names) {
         var now = now();
         names.forEach(name -> lives.find(name).ifPresent(life -> life.refused(name, by, now)));
     }
 
-    /** To be called before a client gives messages back, or begins to change their lease: others may get them now. */
+    /**
+     * Records that other clients may receive the messages from now on. Must be called before a client releases messages
+     * or begins to change their lease.
+     */
     public void releasing(String by, Collection<String> names) {
         var now = now();
         names.forEach(name -> lives.find(name).ifPresent(life -> life.releasing(name, by, now)));
     }
 
-    /** The change of the lease was acknowledged, which the client began to ask for then: it holds the message for longer. */
+    /**
+     * Records that a lease change requested at the given time was acknowledged, so the client holds the message for
+     * longer.
+     */
     public void leaseChanged(String by, String name, long asked, Duration lease) {
         lives.find(name).ifPresent(life -> life.leaseChanged(name, by, leasedUntil(asked, lease)));
     }
 
-    /** The message was deleted by a handle although the broker had given out a newer one. */
+    /** Records that the message was deleted with a receipt handle although the broker had issued a newer one. */
     public void staleHandleAccepted(String name) {
         lives.find(name).ifPresent(Life::staleHandleAccepted);
     }
 
-    /** The messages of these producers that were acknowledged, and are not among those. */
+    /** Returns the acknowledged messages of the matching producers that are not in the given set. */
     public List<String> missing(Predicate<String> producers, Set<String> among) {
         var missing = new ArrayList<String>();
         lives.each((name, life) -> {
@@ -215,27 +241,30 @@ public final class History {
         return missing;
     }
 
-    /** How many messages were acknowledged so far. */
+    /** Returns the number of messages acknowledged so far. */
     public long acknowledgements() {
         return acknowledged.get();
     }
 
-    /** How many different messages were received so far. */
+    /** Returns the number of distinct messages received so far. */
     public long receptions() {
         return received.get();
     }
 
-    /** The clients that have received anything so far. */
+    /** Returns the clients that have received at least one message. */
     public Set<String> receivers() {
         return Set.copyOf(clients.keySet());
     }
 
-    /** How many deletes were acknowledged so far. */
+    /** Returns the number of deletes acknowledged so far. */
     public long deletes() {
         return deleted.get();
     }
 
-    /** What it comes to, once the load was ended and the queues were drained: all that is left was received and deleted. */
+    /**
+     * Checks the history and returns the result. Must be called after the load has stopped and all remaining messages
+     * have been received and deleted.
+     */
     public Verdict verdict() {
         return new Judge(lives, disturbances, order, aliens, backup).verdict();
     }

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Compares what was seen with what was promised, message by message; for one verdict. */
+/** Checks the history of each message against the delivery guarantees. An instance is used for a single check. */
 final class Judge {
     private static final int STORIES_MAX = 10;
 
@@ -28,7 +28,11 @@ final class Judge {
     private long twins;
     private long latest;
 
-    /** @param backup when the making of the backup began from which the cluster was restored */
+    /**
+     * Creates a checker.
+     *
+     * @param backup the start time of the backup from which the cluster was restored
+     */
     Judge(Lives lives, Disturbances disturbances, Order order, Aliens aliens, long backup) {
         this.lives = lives;
         this.disturbances = disturbances;
@@ -90,7 +94,7 @@ final class Judge {
         twins += isSingle(life) ? 0 : 1;
     }
 
-    /** Whether it can be in the queue only once. */
+    /** Returns whether the message must be stored at most once. */
     private boolean isSingle(Life life) {
         return life.isOnce() || !life.isSentTwice(disturbances);
     }
@@ -114,7 +118,10 @@ final class Judge {
         }
     }
 
-    /** Whether somebody received it, did not delete it, and is not preceded or followed by anybody who may have. */
+    /**
+     * Returns whether a client received the message without deleting it, although no earlier or later delivery can have
+     * deleted it.
+     */
     private boolean isVanished(List<Reception> receptions) {
         var deleting = receptions.stream().filter(Reception::mayHaveDeleted).toList();
         return receptions.stream()
@@ -122,7 +129,7 @@ final class Judge {
                 .anyMatch(each -> deleting.stream().allMatch(other -> each.isCertainlyAfter(other, disturbances)));
     }
 
-    /** Two deliveries of which neither can have been over when the other began. */
+    /** Finds two deliveries of which neither can have ended before the other began. */
     private Optional<Pair> contradiction(List<Reception> receptions) {
         for (int i = 0; i < receptions.size(); i++) {
             for (int j = i + 1; j < receptions.size(); j++) {
@@ -174,7 +181,7 @@ final class Judge {
         }
     }
 
-    /** What came and what did not of a transaction of unknown outcome. */
+    /** The received and missing messages of a transaction whose outcome is unknown. */
     private static final class Parts {
         private final Map<String, Life> missing = new HashMap<>();
         private int received;

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** What happened to one message, told by several threads; 48 bytes without its receptions. */
+/** The history of one message, updated by several threads. It takes 48 bytes, excluding its deliveries. */
 final class Life {
     private static final short ONCE = 1;
     private static final short ACKNOWLEDGED = 2;
@@ -30,9 +30,9 @@ final class Life {
     private @Nullable Reception last;
 
     /**
-     * A message whose send begins.
+     * Creates the history of a message whose send is beginning.
      *
-     * @param due when it may come at the earliest
+     * @param due the earliest time at which the message may be delivered
      */
     Life(Sent sent, long sending, long due, @Nullable Transaction transaction) {
         this.transaction = transaction;
@@ -53,13 +53,13 @@ final class Life {
         return (flags & flag) != 0;
     }
 
-    /** Its sender tries once more. */
+    /** Records that the sender is retrying the send. */
     synchronized void sendingAgain() {
         set(true, REPEATED);
         answered = NEVER;
     }
 
-    /** Returns whether it was not acknowledged before. */
+    /** Records the acknowledgment and returns whether it is the first. */
     synchronized boolean acknowledged(long now) {
         var isNew = !is(ACKNOWLEDGED);
         set(true, ACKNOWLEDGED);
@@ -86,7 +86,7 @@ final class Life {
         answered = now;
     }
 
-    /** Returns whether it is the first reception. */
+    /** Records a delivery and returns whether it is the first. */
     synchronized boolean received(String by, long asked, long now, long leasedUntil) {
         var isFirst = last == null;
         last = leasedUntil == NEVER
@@ -117,7 +117,10 @@ final class Life {
         latest(name, by, Reception::isReleased, reception -> true).leaseChanged(until);
     }
 
-    /** The last delivery to this client to which that applies, else the last one to which the other applies. */
+    /**
+     * Returns the latest delivery to the given client that matches {@code wanted} or, if there is none, the latest that
+     * matches {@code otherwise}.
+     */
     private Reception latest(String name, String by, Predicate<Reception> wanted, Predicate<Reception> otherwise) {
         return latest(by, wanted)
                 .or(() -> latest(by, otherwise))
@@ -137,7 +140,7 @@ final class Life {
         set(true, STALE_HANDLE);
     }
 
-    /** The deliveries, the last one first. */
+    /** Returns the deliveries, most recent first. */
     synchronized List<Reception> receptions() {
         var all = new ArrayList<Reception>();
         for (var each = last; each != null && all.size() < RECEPTIONS_JUDGED_MAX; each = each.before()) {
@@ -146,7 +149,7 @@ final class Life {
         return all;
     }
 
-    /** When it was received first, of a message that was received. */
+    /** Returns the time of the first delivery. The message must have been received. */
     long firstReceived() {
         var all = receptions();
         return all.get(all.size() - 1).answered();
@@ -160,7 +163,7 @@ final class Life {
         return is(ACKNOWLEDGED);
     }
 
-    /** Whether the acknowledgement came before that time. */
+    /** Returns whether the send was acknowledged before the given time. */
     synchronized boolean isAcknowledgedBefore(long time) {
         return is(ACKNOWLEDGED) && answered < time;
     }
@@ -177,7 +180,10 @@ final class Life {
         return is(STALE_HANDLE);
     }
 
-    /** How long it was due, and could have come, when it was received first; of a message that was received. */
+    /**
+     * Returns how long the message had been both due and deliverable at its first delivery. The message must have been
+     * received.
+     */
     long lateness(Disturbances disturbances) {
         var received = firstReceived();
         return is(DELAYED) ? received - Math.max(due, disturbances.calmSince(received)) : 0;
@@ -192,17 +198,23 @@ final class Life {
         return transaction;
     }
 
-    /** Whether it may have been sent twice, by the client's own doing or because its user told it to. */
+    /**
+     * Returns whether the message may have been sent twice, either automatically by the client library or by an
+     * explicit retry.
+     */
     boolean isSentTwice(Disturbances disturbances) {
         return is(REPEATED) || (!is(UNREPEATED) && (is(FAILED) || !disturbances.isCalm(sending, answered)));
     }
 
-    /** Whether it has a defined place among the messages of its producer. */
+    /** Returns whether the message has a defined position in its producer's order. */
     synchronized boolean isOrdered(Disturbances disturbances) {
         return !is(DELAYED) && (is(ACKNOWLEDGED) || (is(STREAMED) && disturbances.isCalm(sending, answered)));
     }
 
-    /** Whether it was in the queue before the send of that later one began, or both were sent over the same intact connection. */
+    /**
+     * Returns whether this message was stored before the send of the given later one began, or both were sent over the
+     * same uninterrupted connection.
+     */
     boolean isStoredBefore(Life other, Disturbances disturbances) {
         return isOrdered(disturbances)
                 && (answered <= other.sending
@@ -210,7 +222,7 @@ final class Life {
                                 && disturbances.isCalm(sending, Math.max(answered, other.answered))));
     }
 
-    /** For whoever has to find out why. */
+    /** Returns the message's timeline, for diagnosing a violation. */
     String story(String name, Disturbances disturbances) {
         var story = new StringBuilder(name).append(": sending ").append(sending / 1_000_000);
         var unconfirmed = is(STREAMED) ? " streamed " : " failed ";

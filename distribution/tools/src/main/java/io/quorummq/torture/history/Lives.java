@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 
-/** All messages, found by their names, which are not kept. */
+/** The histories of all messages, indexed by message name. The names themselves are not stored. */
 final class Lives {
     private final Map<String, Producer> producers = new ConcurrentHashMap<>();
 
@@ -19,19 +19,19 @@ final class Lives {
         return producers.values();
     }
 
-    /** What became of the message of this name, if there is one. */
+    /** Returns the history of the message with the given name, if there is one. */
     Optional<Life> find(String name) {
         return Position.of(name)
                 .flatMap(position -> Optional.ofNullable(producers.get(position.producer()))
                         .flatMap(producer -> producer.life(position.sequence())));
     }
 
-    /** What became of a message that its own sender speaks of. */
+    /** Returns the history of a message that its own sender is reporting on, which must exist. */
     Life get(String name) {
         return find(name).orElseThrow(() -> new Contradiction("no send was recorded for " + name));
     }
 
-    /** Each message with its name, those of a producer in their order. */
+    /** Visits each message with its name, in sequence order for each producer. */
     void each(BiConsumer<String, Life> visitor) {
         for (var producer : producers.values()) {
             for (int sequence = 0; sequence < producer.size(); sequence++) {
@@ -41,7 +41,7 @@ final class Lives {
         }
     }
 
-    /** What a message's name says. */
+    /** The producer and the sequence number that a message name encodes. */
     record Position(String producer, int sequence) {
         static Optional<Position> of(String name) {
             var end = name.lastIndexOf(Sent.BEFORE_SEQUENCE);

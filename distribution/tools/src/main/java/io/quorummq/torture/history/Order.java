@@ -9,20 +9,20 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.ObjIntConsumer;
 
 /**
- * In what order consumers that are alone on their queues saw messages for the first time. What an earlier connection of
- * the consumer held when it was lost may come back as a block in the middle of what follows, so that the order may step
- * back once for each loss; a broker that lost the order steps back without one, or again and again.
+ * Records and checks the order in which exclusive consumers first received messages. Messages that a consumer held when
+ * it lost a connection may be redelivered as a block among later messages, so the order may step back once per lost
+ * connection. A broker that fails to preserve order steps back without a lost connection, or repeatedly.
  */
 final class Order {
     private final Map<String, List<Epoch>> consumers = new ConcurrentHashMap<>();
 
-    /** The consumer connects, for the first time or once more. */
+    /** Records that the consumer has connected or reconnected. */
     void connected(String consumer, long now) {
         var epochs = consumers.computeIfAbsent(consumer, unused -> new CopyOnWriteArrayList<>());
         epochs.add(new Epoch(now, !epochs.isEmpty()));
     }
 
-    /** A message that was never received before came to this client, which need not be such a consumer. */
+    /** Records the first delivery of a message. It is ignored if the client is not an exclusive consumer. */
     void received(String client, Lives.Position message) {
         var epochs = consumers.get(client);
         if (epochs != null) {
@@ -30,12 +30,12 @@ final class Order {
         }
     }
 
-    /** Names the messages that came too late. */
+    /** Reports the messages that were received out of order. */
     void judge(Lives lives, Disturbances disturbances, ObjIntConsumer<Producer> late) {
         consumers.values().forEach(epochs -> epochs.forEach(epoch -> epoch.judge(lives, disturbances, late)));
     }
 
-    /** What came through one connection. */
+    /** The messages received over one connection. */
     private static final class Epoch {
         private final long start;
         private final boolean isReconnected;
@@ -74,7 +74,7 @@ final class Order {
         }
     }
 
-    /** Which steps back have a reason: each reason is good for one. */
+    /** Decides which backward steps in the order are allowed. Each disruption or reconnection justifies one. */
     private static final class Steps {
         private final long[] felt;
         private int next;
@@ -87,12 +87,12 @@ final class Order {
             this.felt = felt;
         }
 
-        /** A message came that is later than all others. */
+        /** Records a message with a higher sequence number than all previous ones. */
         void ahead() {
             before = Integer.MAX_VALUE;
         }
 
-        /** Whether this message, which came too late then, may. */
+        /** Returns whether the given out-of-order message, received at the given time, is allowed. */
         boolean isAllowed(int number, long time) {
             if (number < before) {
                 isInAllowedBlock = hasReason(time);
@@ -115,7 +115,7 @@ final class Order {
         }
     }
 
-    /** Numbers in the order in which they came. */
+    /** A growable list of sequence numbers, in the order of receipt. */
     private static final class Sequence {
         private int[] numbers = new int[16];
         private int size;

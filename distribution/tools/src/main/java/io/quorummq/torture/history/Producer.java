@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The messages of one producer, found by their sequence. */
+/** The histories of one producer's messages, indexed by sequence number. */
 final class Producer {
     private final String name;
     private final List<@Nullable Life> lives = new ArrayList<>();
@@ -19,7 +19,7 @@ final class Producer {
         return name + Sent.BEFORE_SEQUENCE + sequence;
     }
 
-    /** Remembers a message, unless it is remembered already: returns the one of before, or null. */
+    /** Adds a message unless it is already present. Returns the existing entry, or null if there was none. */
     synchronized @Nullable Life add(int sequence, Life life) {
         while (lives.size() <= sequence) {
             lives.add(null);
@@ -35,7 +35,7 @@ final class Producer {
         return Optional.ofNullable(sequence < lives.size() ? lives.get(sequence) : null);
     }
 
-    /** One more than the highest sequence. */
+    /** Returns the highest sequence number plus one. */
     synchronized int size() {
         return lives.size();
     }

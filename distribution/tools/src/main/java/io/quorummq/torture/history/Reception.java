@@ -6,11 +6,12 @@ import static io.quorummq.torture.history.Disturbances.NEVER;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One delivery of a message, as its client saw it. A client that pulls gets a lease, and is answered with what the broker
- * decided after the question. A client to which messages are pushed holds them for as long as its session lives, may have
- * had them in a buffer long before it asked, and may not know yet that its session is gone.
+ * One delivery of a message, as observed by the client. A pulling client receives a lease, and its response reflects a
+ * decision that the broker made after the request. A client to which messages are pushed holds them for as long as its
+ * session lives, may have had them buffered long before it asked for them, and may not know yet that its session is
+ * gone.
  *
- * <p>72 bytes, and one for each message at least: no field is wasted.
+ * <p>An instance takes 72 bytes and there is at least one per message, so the fields are kept to a minimum.
  */
 final class Reception {
     private static final long IN_SESSION = Long.MIN_VALUE;
@@ -22,7 +23,7 @@ final class Reception {
     private long leasedUntil;
     private long releasing = NEVER;
     private long deleting = NEVER;
-    /** When the delete was answered, one way or the other. */
+    /** The time at which the delete was acknowledged or rejected. */
     private long deleted = NEVER;
 
     private boolean isRefused;
@@ -36,17 +37,17 @@ final class Reception {
         this.leasedUntil = leasedUntil;
     }
 
-    /** A delivery under a lease, which lasts until this time at least. */
+    /** Creates a delivery with a lease that lasts at least until the given time. */
     static Reception leased(String by, long asked, long answered, long until, @Nullable Reception before) {
         return new Reception(by, asked, answered, until, before);
     }
 
-    /** A delivery to a session, for as long as that lives. */
+    /** Creates a delivery that is held for as long as the session lives. */
     static Reception inSession(String by, long asked, long answered, @Nullable Reception before) {
         return new Reception(by, asked, answered, IN_SESSION, before);
     }
 
-    /** The delivery of the same message that was told before this one. */
+    /** Returns the previously recorded delivery of the same message. */
     @Nullable
     Reception before() {
         return before;
@@ -60,7 +61,7 @@ final class Reception {
         return deleting != NEVER;
     }
 
-    /** Whether the delete was asked for and not answered yet. */
+    /** Returns whether a delete has been requested and has not received a response yet. */
     boolean isDeleting() {
         return deleting != NEVER && deleted == NEVER;
     }
@@ -103,20 +104,23 @@ final class Reception {
         isRefused = true;
     }
 
-    /** Whether its delete may have been carried out: when it was refused, an earlier one may. */
+    /**
+     * Returns whether this client's delete may have taken effect. Even if it was rejected, an earlier attempt may have
+     * succeeded.
+     */
     boolean mayHaveDeleted() {
         return isDeleteAsked() && (!isRefused || isDeleteRepeated);
     }
 
-    /** Whether somebody asked for the message after another's delete of it had been acknowledged. */
+    /** Returns whether this delivery was requested after the delete of the other delivery had been acknowledged. */
     boolean isAskedAfterDeleteOf(Reception other) {
         return other.isDeleted() && asked > other.deleted;
     }
 
     /**
-     * Whether the message may have been handed out here, held for as long as it had to be, and then handed out there. A
-     * delete that was acknowledged was the end of it: a message that was handed to somebody else in between was not this
-     * client's to delete any more.
+     * Returns whether the message can have been delivered here, held for the required time, and then delivered as
+     * {@code other}. That is impossible after an acknowledged delete: had the message been delivered to another client
+     * in between, this client could no longer have deleted it.
      */
     boolean canPrecede(Reception other, Disturbances disturbances) {
         return !isDeleted() && other.answered >= heldUntil(disturbances);
@@ -129,7 +133,10 @@ final class Reception {
         return isSessionAlive(disturbances) ? Math.min(answered, releasing) : Long.MIN_VALUE;
     }
 
-    /** Whether this client received it at a time when nobody else can have deleted it for sure. */
+    /**
+     * Returns whether this delivery certainly happened after the other, so that the other client cannot have deleted
+     * the message since.
+     */
     boolean isCertainlyAfter(Reception other, Disturbances disturbances) {
         return other.answered < asked && (leasedUntil != IN_SESSION || isSessionAlive(disturbances));
     }
@@ -138,7 +145,7 @@ final class Reception {
         return disturbances.isCalm(asked - Disturbances.FELT_NANOS_MAX, answered);
     }
 
-    /** For whoever has to find out why. */
+    /** Appends this delivery's timeline, for diagnosing a violation. */
     void tell(StringBuilder story) {
         story.append("; ").append(by).append(" requested ").append(millis(asked));
         story.append(" received ").append(millis(answered));

@@ -5,14 +5,16 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message as its sender describes it before the send begins.
+ * The description of a message that its sender provides before the send begins.
  *
- * @param producer who sends it, and whose messages come in the order of their sequence
- * @param sequence counted by the producer from 0, without gaps
- * @param earlyMax how much earlier than its delay says it may come, because of the clock by which its protocol counts
- * @param transaction in which it is sent, unique among all transactions of the run; all of a transaction comes or nothing
- * @param isOnce whether it carries a duplicate id, so that it is stored once however often it is sent
- * @param mayBeRepeated whether its client may send it again by its own doing when a connection is lost
+ * @param producer the sender, whose messages must be delivered in sequence order
+ * @param sequence the producer's sequence number, counted from 0 without gaps
+ * @param earlyMax how much earlier than its delay the message may be delivered, because of the clock that its
+ *     protocol uses
+ * @param transaction the name of the transaction in which it is sent, unique within the run; either all or none of
+ *     a transaction's messages must be delivered
+ * @param isOnce whether it has a duplicate detection ID, so that it is stored once however often it is sent
+ * @param mayBeRepeated whether the client library may resend it automatically when a connection is lost
  */
 public record Sent(
         String producer,
@@ -24,7 +26,7 @@ public record Sent(
         boolean mayBeRepeated) {
     static final char BEFORE_SEQUENCE = '-';
 
-    /** Refuses what could not be told apart from another message. */
+    /** Rejects an empty producer name and negative values, which would not identify a valid message. */
     public Sent {
         if (producer.isEmpty() || sequence < 0 || delay.isNegative() || earlyMax.isNegative()) {
             throw new IllegalArgumentException("invalid message: " + producer + BEFORE_SEQUENCE + sequence
@@ -32,37 +34,40 @@ public record Sent(
         }
     }
 
-    /** A message that can be received at once. */
+    /** Returns a message that can be received immediately. */
     public static Sent plain(String producer, int sequence) {
         return new Sent(producer, sequence, Duration.ZERO, Duration.ZERO, null, false, true);
     }
 
-    /** The same, with a delay. */
+    /** Returns a copy with the given delay. */
     public Sent later(Duration newDelay, Duration newEarlyMax) {
         return new Sent(producer, sequence, newDelay, newEarlyMax, transaction, isOnce, mayBeRepeated);
     }
 
-    /** The same, of this producer: one of several copies that the broker makes of a message. */
+    /**
+     * Returns a copy with a different producer name, to represent one of several copies that the broker makes of a
+     * message.
+     */
     public Sent by(String newProducer) {
         return new Sent(newProducer, sequence, delay, earlyMax, transaction, isOnce, mayBeRepeated);
     }
 
-    /** The same, as part of a transaction. */
+    /** Returns a copy that is part of the given transaction. */
     public Sent in(String newTransaction) {
         return new Sent(producer, sequence, delay, earlyMax, newTransaction, isOnce, mayBeRepeated);
     }
 
-    /** The same, with a duplicate id. */
+    /** Returns a copy that has a duplicate detection ID. */
     public Sent once() {
         return new Sent(producer, sequence, delay, earlyMax, transaction, true, mayBeRepeated);
     }
 
-    /** The same, through a client that sends nothing twice unless it is told to. */
+    /** Returns a copy that is sent by a client that never resends automatically. */
     public Sent unrepeated() {
         return new Sent(producer, sequence, delay, earlyMax, transaction, isOnce, false);
     }
 
-    /** The name of the message, from which its body is made. */
+    /** Returns the message's name, from which its body is generated. */
     public String name() {
         return producer + BEFORE_SEQUENCE + sequence;
     }

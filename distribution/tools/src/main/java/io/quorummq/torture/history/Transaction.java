@@ -24,7 +24,7 @@ final class Transaction {
         }
     }
 
-    /** Whether it is known that nobody had asked for a commit by then. */
+    /** Returns whether it is certain that no commit had been requested by the given time. */
     boolean isOpenAt(long time) {
         return isCommitTold && time < committing;
     }

@@ -8,9 +8,9 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * What a history comes to.
+ * The result of checking a history.
  *
- * @param breaches how each promise was broken that was broken; empty for a sound history
+ * @param breaches the findings for each violated guarantee; empty for a valid history
  */
 public record Verdict(Map<Breach, Findings> breaches, Counts counts) {
     /** Copies the map. */
@@ -18,29 +18,29 @@ public record Verdict(Map<Breach, Findings> breaches, Counts counts) {
         breaches = breaches.isEmpty() ? Map.of() : new EnumMap<>(breaches);
     }
 
-    /** Whether every promise was kept. */
+    /** Returns whether all guarantees held. */
     public boolean isSound() {
         return breaches.isEmpty();
     }
 
-    /** How often this promise was broken. */
+    /** Returns the number of violations of the given kind. */
     public int count(Breach breach) {
         return breaches.getOrDefault(breach, Findings.NONE).count();
     }
 
-    /** Some of the messages to which it was broken, with the story of each. */
+    /** Returns the timelines of some of the messages affected by the given kind of violation. */
     public List<String> stories(Breach breach) {
         return breaches.getOrDefault(breach, Findings.NONE).stories();
     }
 
-    /** Fails with all that is wrong. */
+    /** Fails with a description of all violations, if there are any. */
     public void requireSound() {
         if (!isSound()) {
             throw new AssertionError(complaint());
         }
     }
 
-    /** All that is wrong, one line for each breach and each of its messages. */
+    /** Describes all violations, with one line for each kind and one for each example message. */
     public String complaint() {
         return breaches.entrySet().stream()
                 .map(entry -> entry.getValue().count() + " " + entry.getKey().words() + ":\n  "
@@ -49,7 +49,7 @@ public record Verdict(Map<Breach, Findings> breaches, Counts counts) {
                 .collect(Collectors.joining("\n", "", "\n(" + summary() + ")"));
     }
 
-    /** The counts, for people. */
+    /** Returns a human-readable summary of the counts. */
     public String summary() {
         return counts.sent() + " messages, " + counts.acknowledged() + " acknowledged, " + counts.unknown()
                 + " of unknown outcome, " + counts.withdrawn() + " rolled back, " + counts.received() + " received, "
@@ -58,9 +58,9 @@ public record Verdict(Map<Breach, Findings> breaches, Counts counts) {
     }
 
     /**
-     * Messages to which one promise was broken.
+     * The messages affected by one kind of violation.
      *
-     * @param stories of the first of them
+     * @param stories the timelines of the first few of them
      */
     public record Findings(int count, List<String> stories) {
         static final Findings NONE = new Findings(0, List.of());
@@ -76,14 +76,14 @@ public record Verdict(Map<Breach, Findings> breaches, Counts counts) {
     }
 
     /**
-     * How many messages there were.
+     * The message counts of a history.
      *
-     * @param unknown neither acknowledged nor rolled back: stored or not
-     * @param received at least once
-     * @param duplicates received more than once, which is allowed where no other promise is broken by it
-     * @param twins sent while something was broken, so that their client may have sent them twice by itself
-     * @param latest how long a delayed message was due when it came first, at worst; time in which something was broken
-     *     does not count
+     * @param unknown messages that were neither acknowledged nor rolled back, and may or may not be stored
+     * @param received messages received at least once
+     * @param duplicates messages received more than once, which is allowed if it violates no other guarantee
+     * @param twins messages sent during a disruption, which their client may have resent automatically
+     * @param latest the maximum time for which a delayed message had been due at its first delivery, excluding
+     *     disruptions
      */
     public record Counts(
             long sent,

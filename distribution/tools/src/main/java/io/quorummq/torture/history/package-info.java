@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** What clients of a broker were told and what they saw, and whether the two agree. */
+/** Records the operations and observations of a broker's clients, and checks them against the delivery guarantees. */
 @NullMarked
 package io.quorummq.torture.history;
 

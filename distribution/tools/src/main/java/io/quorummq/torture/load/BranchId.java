@@ -5,9 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import javax.transaction.xa.Xid;
 
-/** A distributed transaction with one branch, by its name. */
+/** The XID of a distributed transaction with a single branch, derived from a name. */
 record BranchId(String name) implements Xid {
-    /** Whether the broker speaks of this one. */
+    /** Returns whether an XID reported by the broker identifies this branch. */
     boolean isSameAs(Xid other) {
         return name.equals(nameOf(other));
     }

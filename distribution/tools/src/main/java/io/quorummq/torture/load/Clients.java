@@ -13,14 +13,14 @@ import org.apache.activemq.artemis.api.core.client.ActiveMQClient;
 import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
 import org.apache.qpid.jms.JmsConnectionFactory;
 
-/** Makes clients that know all nodes of a cluster. */
+/** Creates clients that know all nodes of a cluster. */
 final class Clients implements AutoCloseable {
     private final Access access;
     private final InstantSource clock;
     private final CmqNodes http;
     private final ActiveMQConnectionFactory core;
     private final ActiveMQConnectionFactory coreOneByOne;
-    /** An application takes the one or the other. */
+    /** Both Qpid JMS and the JMS adapter, since an application may use either. */
     private final List<ConnectionFactory> amqp;
 
     private final ConnectionFactory openWire;
@@ -38,16 +38,16 @@ final class Clients implements AutoCloseable {
         coreOneByOne.setConsumerWindowSize(0);
         this.amqp =
                 List.of(new JmsConnectionFactory(access.amqpUri()), new QuorumMqConnectionFactory(access.adapterUri()));
-        // else the client keeps from the judge what the broker delivers twice
+        // Disable the client's duplicate check, which would hide duplicate deliveries from the checker.
         this.openWire = ClassicClient.at(access.openWireUri() + "&jms.checkForDuplicates=false");
     }
 
-    /** One who calls CMQ's HTTP API; each begins with another node. */
+    /** Returns a caller for the CMQ HTTP API. Successive callers start with different nodes. */
     CmqCaller caller() {
         return http.caller(callers++);
     }
 
-    /** Connects without JMS, by the library below it. */
+    /** Returns a client that uses the Artemis core API directly, without JMS. */
     SendingClient sendingByCoreApi(String queue) throws Exception {
         return new CoreSendingClient(
                 ActiveMQClient.createServerLocator(access.coreUri()), access.credential(), queue, clock);
@@ -61,7 +61,7 @@ final class Clients implements AutoCloseable {
                         : new HttpSendingClient(caller(), outlet.name());
     }
 
-    /** A JMS consumer, over this protocol, that takes so many messages together at most. */
+    /** Returns a JMS consumer for the given protocol that receives at most {@code batch} messages per transaction. */
     JmsReceivingClient receivingByJms(Protocol protocol, Source source, int batch) {
         return new JmsReceivingClient(link(protocol), source, batch);
     }
@@ -75,14 +75,14 @@ final class Clients implements AutoCloseable {
         };
     }
 
-    /** By Qpid JMS and by the JMS adapter in turn. */
+    /** Returns an AMQP connection, alternating between Qpid JMS and the JMS adapter. */
     private JmsLink amqp() {
         return new JmsLink(amqp.get(amqpClients++ % amqp.size()), access.credential(), interruptions);
     }
 
     /**
-     * A consumer that is sent no message before it asks for one. So a connection that was lost and is not closed yet holds
-     * back none that its successor has not seen, and the order of first receptions is the queue's.
+     * Returns a consumer that does not prefetch. A connection that was lost but is not closed yet therefore holds no
+     * messages that its successor has not seen, and first deliveries follow the queue's order.
      */
     JmsReceivingClient receivingOneByOne(String queue) {
         return new JmsReceivingClient(

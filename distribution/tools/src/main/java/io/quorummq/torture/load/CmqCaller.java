@@ -11,16 +11,19 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
-/** Calls one node, and after a failure the next; used by one thread. Nothing is repeated. */
+/**
+ * Sends CMQ requests to one node and switches to the next node after a failure. Failed calls are not retried. Not
+ * thread-safe.
+ */
 final class CmqCaller {
-    /** The client ends each call by itself, long before. */
+    /** A safety limit; the client times out each call long before this. */
     private static final int CALL_SECONDS_MAX = 60;
 
-    /** No leader, or one that was lost before it answered. */
+    /** The error code returned when there is no leader, or when the leader was lost before it responded. */
     private static final int FAILED_IN_THE_NODE = 6000;
 
     private static final int MAKING_CALLS_MAX = 10;
-    /** Of a queue or topic, and of a subscription. */
+    /** The "already exists" codes for a queue or topic, and for a subscription. */
     private static final Set<Integer> EXISTS = Set.of(4460, 4490);
 
     private final List<CmqClient> nodes;
@@ -31,7 +34,7 @@ final class CmqCaller {
         this.current = first % nodes.size();
     }
 
-    /** The answer; or throws {@link CmqRefusal}, or what kept it from coming. */
+    /** Makes a call and returns its response. Throws {@link CmqRefusal}, or the exception that prevented a response. */
     <T> T call(Function<CmqClient, CompletableFuture<T>> action) throws Exception {
         try {
             return action.apply(nodes.get(current)).get(CALL_SECONDS_MAX, TimeUnit.SECONDS);
@@ -46,7 +49,7 @@ final class CmqCaller {
         }
     }
 
-    /** Makes something that may be there already; asks again where no node answers. */
+    /** Creates a resource that may already exist, and retries while no leader responds. */
     <T> void make(Function<CmqClient, CompletableFuture<T>> action) throws Exception {
         for (var calls = 1; ; calls++) {
             try {

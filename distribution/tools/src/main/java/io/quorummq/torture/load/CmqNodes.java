@@ -9,9 +9,9 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** The HTTP endpoints of all nodes, shared by all who call. */
+/** The clients for the HTTP endpoints of all nodes, shared by all callers. */
 final class CmqNodes implements AutoCloseable {
-    /** Longer than a node waits for a leader, so that it can say that there is none. */
+    /** Longer than a node waits for a leader, so that the node has time to report that there is none. */
     private static final Duration ANSWER_MAX = Duration.ofSeconds(10);
 
     private static final CmqClientSettings SETTINGS = new CmqClientSettings(64, 1024, ANSWER_MAX, 4);
@@ -24,7 +24,7 @@ final class CmqNodes implements AutoCloseable {
                 .toList();
     }
 
-    /** One who asks this node first, counted round. */
+    /** Returns a caller that starts with the node at the given index, modulo the number of nodes. */
     CmqCaller caller(int first) {
         return new CmqCaller(nodes, first);
     }

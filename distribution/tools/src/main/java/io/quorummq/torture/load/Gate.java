@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.torture.load;
 
-/** Lets workers pass until it is shut, and all that wait at it once it is open again. */
+/** A gate that blocks workers while it is closed and releases all of them when it is reopened. */
 final class Gate {
     private boolean isShut;
 
@@ -14,7 +14,7 @@ final class Gate {
         notifyAll();
     }
 
-    /** Returns when it is open. */
+    /** Blocks until the gate is open. */
     synchronized void pass() throws InterruptedException {
         while (isShut) {
             wait();

@@ -5,7 +5,7 @@ import io.quorummq.torture.history.History;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** Rolls back now and then, so that what was received comes again at once. */
+/** A consumer behavior that occasionally rolls back, so that the received messages are redelivered immediately. */
 record GivesBack(JmsReceivingClient client, History history, RandomGenerator random) implements Habit {
     private static final int PERCENT = 5;
 

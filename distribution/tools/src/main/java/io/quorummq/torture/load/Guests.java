@@ -5,9 +5,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
-/** Clients that work for as long as one fault lasts, and repeat what is not answered. */
+/** Additional clients that run for the duration of one fault and retry requests that receive no response. */
 public final class Guests implements AutoCloseable {
-    /** No message of one fault has the name of another's. */
+    /** Numbers the groups, so that message names are unique across faults. */
     private static final AtomicInteger NUMBER = new AtomicInteger();
 
     private final int number = NUMBER.incrementAndGet();
@@ -29,12 +29,12 @@ public final class Guests implements AutoCloseable {
         workers.start(name, work.apply(workers));
     }
 
-    /** All connections of one of them have been answered. */
+    /** Records that all connections of one client have received a response. */
     void served() {
         served.incrementAndGet();
     }
 
-    /** Whether all connections of each of them have been answered. */
+    /** Returns whether every connection of every client has received a response. */
     public boolean areServed() {
         return served.get() >= started;
     }
@@ -43,12 +43,12 @@ public final class Guests implements AutoCloseable {
         repetitions.incrementAndGet();
     }
 
-    /** How often something was asked for once more, because no answer had come. */
+    /** Returns the number of requests that were retried because no response had arrived. */
     public long repetitions() {
         return repetitions.get();
     }
 
-    /** Lets all end after what they are doing; fails if one hangs. */
+    /** Stops the clients after their current operations, and fails if any of them hangs. */
     @Override
     public void close() {
         try {

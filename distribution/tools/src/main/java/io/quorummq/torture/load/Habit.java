@@ -3,11 +3,11 @@ package io.quorummq.torture.load;
 
 import java.util.List;
 
-/** What a consumer does with some of what it receives, instead of deleting it at once. */
+/** Determines what a consumer does with some of the messages that it receives, instead of deleting them immediately. */
 interface Habit {
-    /** Deletes everything. */
+    /** Deletes every message. */
     Habit NONE = (consumer, received) -> received;
 
-    /** Deals with what this consumer has just received; returns what it is to delete now. */
+    /** Handles the messages that the consumer has just received, and returns those that it should delete now. */
     List<Received> wanted(String consumer, List<Received> received) throws Exception;
 }

@@ -3,9 +3,12 @@ package io.quorummq.torture.load;
 
 import java.util.concurrent.atomic.AtomicLong;
 
-/** What became of the half messages of a load. The history cannot tell whether they work at all: what is refused breaks no promise. */
+/**
+ * Counts the outcomes of a load's half messages. The history alone cannot show that half messages work at all, because
+ * a rejected send violates no guarantee.
+ */
 public final class HalfCounts {
-    /** Among so many some are committed and some are asked about, whatever the lot. */
+    /** With this many attempts, some messages are committed and some are queried, regardless of the random choices. */
     private static final int TELLING_ATTEMPTS = 60;
 
     final AtomicLong attempts = new AtomicLong();
@@ -13,7 +16,7 @@ public final class HalfCounts {
     final AtomicLong rolledBack = new AtomicLong();
     final AtomicLong questions = new AtomicLong();
 
-    /** False if many were sent, and none was committed, rolled back or asked about. */
+    /** Returns false if many half messages were sent but there were no commits, no rollbacks or no status queries. */
     public boolean arePlausible() {
         return attempts.get() < TELLING_ATTEMPTS
                 || (committed.get() > 0 && rolledBack.get() > 0 && questions.get() > 0);

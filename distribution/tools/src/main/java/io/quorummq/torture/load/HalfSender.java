@@ -12,7 +12,10 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
-/** Sends half messages and commits most of them: at once, or when it is asked. What it never heard the id of, it rolls back. */
+/**
+ * Sends half messages and commits most of them, either immediately or in response to a status query. Messages whose ID
+ * it never received are rolled back.
+ */
 final class HalfSender implements Workers.Work {
     private static final int ROLLED_BACK_PERCENT = 25;
     private static final int LEFT_PERCENT = 30;
@@ -26,7 +29,7 @@ final class HalfSender implements Workers.Work {
     private final Witness witness;
     private final RandomGenerator random;
 
-    /** The names of those that are to be committed, by their ids. */
+    /** The names of the messages to commit, keyed by message ID. */
     private final Map<String, String> toCommit = new HashMap<>();
 
     private final HalfCounts counts;
@@ -65,7 +68,7 @@ final class HalfSender implements Workers.Work {
                 workers.pause(PAUSE_AFTER_FAILURE_NANOS);
             }
         }
-        // also those that nobody asked about: if they were lost, that shows now
+        // Also commit the messages that were never queried, which reveals whether they were lost.
         for (var left : Map.copyOf(toCommit).entrySet()) {
             try {
                 confirm(left.getKey());
@@ -116,7 +119,10 @@ final class HalfSender implements Workers.Work {
         }
     }
 
-    /** One that is not known any more was decided by an earlier call whose answer got lost, and counts as that says. */
+    /**
+     * Commits or rolls back a half message. If the broker no longer knows the ID, an earlier call whose response was
+     * lost has already applied the same decision.
+     */
     private void confirm(String id) throws Exception {
         var name = toCommit.get(id);
         if (name != null) {

@@ -6,7 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Publishes to a topic by CMQ's HTTP API. */
+/** Publishes to a topic through the CMQ HTTP API. */
 final class HttpPublishingClient implements SendingClient {
     private final CmqCaller caller;
     private final Outlet topic;
@@ -53,7 +53,7 @@ final class HttpPublishingClient implements SendingClient {
                 "CMQ supports duplicate detection IDs only for messages sent to queues");
     }
 
-    /** The next call goes to another node already. */
+    /** Does nothing, because the next call already goes to another node. */
     @Override
     public void recover() {}
 

@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Receives by CMQ's HTTP API, under leases. */
+/** Receives leased messages through the CMQ HTTP API. */
 final class HttpReceivingClient implements ReceivingClient, LetsLeasesEnd.Deleting {
     private static final int OUTDATED_HANDLE = 4430;
     private static final int BATCH = 16;
@@ -50,7 +50,7 @@ final class HttpReceivingClient implements ReceivingClient, LetsLeasesEnd.Deleti
         }
     }
 
-    /** The next call goes to another node already. */
+    /** Does nothing, because the next call already goes to another node. */
     @Override
     public void recover() {}
 

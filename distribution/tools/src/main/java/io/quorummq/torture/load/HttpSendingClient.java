@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/** Sends by CMQ's HTTP API. */
+/** Sends to a queue through the CMQ HTTP API. */
 final class HttpSendingClient implements SendingClient {
     private final CmqCaller caller;
     private final String queue;
@@ -32,7 +32,7 @@ final class HttpSendingClient implements SendingClient {
         caller.call(cmq -> cmq.batchSendMessage(queue, bodies, delay));
     }
 
-    /** The next call goes to another node already. */
+    /** Does nothing, because the next call already goes to another node. */
     @Override
     public void recover() {}
 

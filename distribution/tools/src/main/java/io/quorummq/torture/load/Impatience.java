@@ -17,12 +17,12 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
 /**
- * Asks by one of several clients, and waits for a moment only: what is not answered by then is for the caller to ask again, which the
- * next client does, while the first one goes on waiting.
+ * Sends each request through one of several clients and waits only briefly for the response. After a timeout the caller
+ * retries, and the retry uses the next client while the first request is still pending.
  */
 final class Impatience<C> implements AutoCloseable {
     private static final Duration ANSWER_MAX = Duration.ofMillis(500);
-    /** The first answer may take a new connection, and a search for the leader. */
+    /** The first response may require a new connection and a search for the leader. */
     private static final Duration FIRST_ANSWER_MAX = Duration.ofSeconds(15);
 
     private final LinkedBlockingQueue<C> idle;
@@ -33,6 +33,8 @@ final class Impatience<C> implements AutoCloseable {
     private final ExecutorService waiting = Executors.newCachedThreadPool(new DaemonThreads("torture-impatience"));
 
     /**
+     * Creates a hedged caller.
+     *
      * @param recovery makes a client usable again after an exception
      * @param end closes a client
      */
@@ -43,12 +45,18 @@ final class Impatience<C> implements AutoCloseable {
         this.end = end;
     }
 
-    /** Whether each client has been answered since it last failed, so that it is waited for no longer than a moment. */
+    /**
+     * Returns whether every client has received a response since its last failure, so that the short timeout applies to
+     * all of them.
+     */
     boolean areConnected() {
         return connected.size() == clients.size();
     }
 
-    /** The answer; or throws {@link TimeoutException}, or why there is none. */
+    /**
+     * Sends a request and returns its response. Throws {@link TimeoutException}, or the exception with which the
+     * request failed.
+     */
     <T> T ask(Question<C, T> question) throws Exception {
         var client = idle.poll(FIRST_ANSWER_MAX.toNanos(), TimeUnit.NANOSECONDS);
         if (client == null) {
@@ -83,7 +91,7 @@ final class Impatience<C> implements AutoCloseable {
         clients.forEach(end);
     }
 
-    /** What is asked of a client. */
+    /** A request that is made through a client. */
     interface Question<C, T> {
         T ask(C client) throws Exception;
     }

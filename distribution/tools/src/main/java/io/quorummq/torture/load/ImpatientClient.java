@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Sends by several connections, so that a send that is not answered at once is repeated while it is still under way. */
+/** Sends over several connections, so that a send without a prompt response is retried while it is still in flight. */
 final class ImpatientClient implements SendingClient {
     private final Impatience<SendingClient> connections;
     private final Guests guests;
@@ -47,7 +47,7 @@ final class ImpatientClient implements SendingClient {
         });
     }
 
-    /** Each connection has done so already. */
+    /** Does nothing, because each connection has already recovered on its own. */
     @Override
     public void recover() {}
 

@@ -14,11 +14,11 @@ import org.apache.qpid.jms.JmsConnectionListener;
 import org.apache.qpid.jms.message.JmsInboundMessageDispatch;
 
 /**
- * Notices when a connection loses its node, which its user may never hear of: the client finds the next one by itself, and
- * may send again what was under way.
+ * Detects when a JMS connection loses its node. The application may never notice this, because the client library fails
+ * over automatically and may resend in-flight messages.
  */
 public record Interruptions(Runnable interrupted) {
-    /** From now on, for a connection of Artemis' client, of Qpid's or of ActiveMQ Classic's. */
+    /** Starts listening to a connection of the Artemis, Qpid JMS or ActiveMQ Classic client. */
     public void listenTo(Connection connection) throws JMSException {
         if (connection instanceof ActiveMQConnection core) {
             core.setFailoverListener(event -> interrupted.run());

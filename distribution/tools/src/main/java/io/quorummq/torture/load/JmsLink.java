@@ -12,8 +12,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connection of one JMS client, which is left to find the next leader by itself. A new one is made only when the old one
- * says that it is closed, or when it cannot be told what its transaction came to.
+ * The connection of one JMS client, which is left to fail over to the new leader on its own. A new connection is opened
+ * only if the old one reports that it is closed, or if the state of its transaction is unknown.
  */
 final class JmsLink implements AutoCloseable {
     private final ConnectionFactory factory;
@@ -23,7 +23,7 @@ final class JmsLink implements AutoCloseable {
     private @Nullable Connection connection;
     private boolean isUseless;
 
-    /** Connects when it is first used. */
+    /** Creates an instance that connects on first use. */
     JmsLink(ConnectionFactory factory, Credential credential, Interruptions interruptions) {
         this.factory = factory;
         this.credential = credential;
@@ -33,7 +33,7 @@ final class JmsLink implements AutoCloseable {
         });
     }
 
-    /** A session of the connection, which is made if there is none. */
+    /** Creates a session, connecting first if necessary. */
     Session session(int mode) throws JMSException {
         var made = connection;
         if (made == null) {
@@ -46,8 +46,8 @@ final class JmsLink implements AutoCloseable {
     }
 
     /**
-     * Commits what was sent and received in the session's transaction. The library of ActiveMQ Classic drops an acknowledgement while it
-     * looks for the next node, and then has that one commit without it: what such a commit has deleted is not known.
+     * Commits the session's transaction. The ActiveMQ Classic library drops acknowledgments while it is failing over
+     * and then commits on the new node without them, so it is unknown which messages such a commit has deleted.
      */
     void commit(Session session) throws JMSException {
         var before = losses.get();
@@ -58,8 +58,8 @@ final class JmsLink implements AutoCloseable {
     }
 
     /**
-     * Undoes what was sent and received in the session's transaction. If that fails the connection is given up, as what
-     * comes next might be committed along with it.
+     * Rolls back the session's transaction. If that fails, the connection is discarded, because the transaction's work
+     * might otherwise be committed with the next one.
      */
     void rollBack(Session session) throws JMSException {
         try {
@@ -70,7 +70,10 @@ final class JmsLink implements AutoCloseable {
         }
     }
 
-    /** As above, for a transaction that this failure has interrupted; what the rollback throws is added to it. */
+    /**
+     * Rolls back a transaction that the given failure has interrupted. Any exception from the rollback is added to that
+     * failure as suppressed.
+     */
     void rollBackAfter(Exception failure, Session session) {
         try {
             rollBack(session);
@@ -79,7 +82,7 @@ final class JmsLink implements AutoCloseable {
         }
     }
 
-    /** Calls the library; whatever that throws is {@link #noted}. */
+    /** Runs calls to the JMS library and passes any exception to {@link #noted}. */
     void noting(Calls calls) throws JMSException {
         try {
             calls.make();
@@ -89,8 +92,8 @@ final class JmsLink implements AutoCloseable {
     }
 
     /**
-     * Notes a failure; gives it back, to be thrown. Artemis' client lets unchecked exceptions through while it fails over, after
-     * which nobody knows what is in the transaction.
+     * Records a failure and returns the exception to throw. The Artemis client can throw unchecked exceptions during
+     * failover, after which the contents of the transaction are unknown.
      */
     JMSException noted(Exception failure) {
         if (failure instanceof JMSException told) {
@@ -101,7 +104,10 @@ final class JmsLink implements AutoCloseable {
         return new JMSException(failure.getMessage(), null, failure);
     }
 
-    /** Ends the connection if it is of no use any more; true if it was, and all that was made of it is useless, too. */
+    /**
+     * Closes the connection if it is no longer usable. Returns true if so, in which case all objects created from it
+     * are unusable too.
+     */
     boolean endIfUseless() {
         if (isUseless) {
             close();
@@ -119,12 +125,12 @@ final class JmsLink implements AutoCloseable {
             try {
                 old.close();
             } catch (JMSException | RuntimeException e) {
-                // the connection is gone, which is what was wanted
+                // The connection is already gone, so there is nothing left to close.
             }
         }
     }
 
-    /** Of a JMS library. */
+    /** One or more calls to a JMS library. */
     interface Calls {
         void make() throws JMSException;
     }

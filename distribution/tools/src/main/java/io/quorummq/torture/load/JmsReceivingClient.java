@@ -10,7 +10,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Receives by JMS in transactions, because a commit is the one acknowledgement of a consumer that every client waits for. */
+/**
+ * Receives over JMS in transactions, because a commit is the only consumer acknowledgment that every client library
+ * waits for.
+ */
 final class JmsReceivingClient implements ReceivingClient {
     private static final long WAIT_MILLIS = 1000;
     private static final long NEXT_WAIT_MILLIS = 20;
@@ -21,7 +24,11 @@ final class JmsReceivingClient implements ReceivingClient {
     private @Nullable Session session;
     private @Nullable MessageConsumer consumer;
 
-    /** @param batch how many messages a transaction takes at most */
+    /**
+     * Creates a client.
+     *
+     * @param batch the maximum number of messages per transaction
+     */
     JmsReceivingClient(JmsLink link, Source source, int batch) {
         this.link = link;
         this.source = source;
@@ -41,13 +48,13 @@ final class JmsReceivingClient implements ReceivingClient {
             return received;
         } catch (JMSException | RuntimeException e) {
             if (!received.isEmpty() && session != null) {
-                link.rollBackAfter(e, session); // what came before the failure is not dealt with
+                link.rollBackAfter(e, session); // The messages received before the failure are not processed.
             }
             throw link.noted(e);
         }
     }
 
-    /** Makes the consumer now: from then on a durable subscription gets messages. */
+    /** Creates the consumer now, so that a durable subscription starts to collect messages. */
     void subscribe() throws JMSException {
         var unused = consumer();
     }
@@ -64,8 +71,8 @@ final class JmsReceivingClient implements ReceivingClient {
     }
 
     /**
-     * After a commit that failed there is no rollback: it has rolled back already. But the session is of no use any more:
-     * Qpid JMS has given back what it had fetched ahead, and would still hand it out.
+     * Commits the transaction. A failed commit has already rolled back, so no rollback follows. However, the session is
+     * discarded, because Qpid JMS has released its prefetched messages but would still deliver them.
      */
     @Override
     public List<Received> delete(List<Received> received) throws JMSException {
@@ -89,8 +96,9 @@ final class JmsReceivingClient implements ReceivingClient {
     }
 
     /**
-     * Returns when it was given back; after an exception the connection is of no use any more. The session is not used again: if the
-     * connection was lost in the transaction, Qpid JMS has forgotten what it had fetched ahead, and keeps it until the session ends.
+     * Rolls back the received messages. After an exception, the connection is unusable. The session is never reused: if
+     * the connection was lost during the transaction, Qpid JMS has lost track of its prefetched messages and holds them
+     * until the session is closed.
      */
     void giveBack() throws JMSException {
         link.noting(() -> link.rollBack(connected()));
@@ -99,7 +107,7 @@ final class JmsReceivingClient implements ReceivingClient {
         try {
             undone.close();
         } catch (JMSException | RuntimeException e) {
-            // it ended with its connection
+            // The session was closed along with its connection.
         }
     }
 
@@ -128,7 +136,7 @@ final class JmsReceivingClient implements ReceivingClient {
         consumer = null;
     }
 
-    /** What is received from. */
+    /** Creates the consumer for the queue or subscription to receive from. */
     interface Source {
         MessageConsumer consumer(Session session) throws JMSException;
 
@@ -136,7 +144,7 @@ final class JmsReceivingClient implements ReceivingClient {
             return session -> session.createConsumer(session.createQueue(name));
         }
 
-        /** A durable subscription that is not bound to a connection. */
+        /** Returns a source for a shared durable subscription, which is not tied to a connection. */
         static Source subscription(Subscription subscription) {
             var tag = subscription.tag();
             var selector = tag.isEmpty() ? null : CmqTags.selector(tag);

@@ -15,7 +15,10 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Sends by JMS, over whatever protocol: single messages with an acknowledgement each, several in a transaction. */
+/**
+ * Sends over JMS with any protocol, either as individually acknowledged messages or as several messages in a
+ * transaction.
+ */
 final class JmsSendingClient
         implements SendingClient, SendingClient.SideBySide, SendingClient.Streaming, SendingClient.Withdrawing {
     private static final String DUPLICATE_ID = "_AMQ_DUPL_ID";
@@ -62,7 +65,10 @@ final class JmsSendingClient
         }
     }
 
-    /** JMS clients do not wait for non-persistent messages, and a queue stores them like any other. */
+    /**
+     * Sends all but the last message as non-persistent. JMS clients do not wait for such messages, and a queue stores
+     * them like any other.
+     */
     @Override
     public void stream(List<String> bodies) throws JMSException {
         link.noting(() -> {
@@ -151,7 +157,7 @@ final class JmsSendingClient
         link.close();
     }
 
-    /** What became of a message that nobody waited for at once. */
+    /** The pending result of an asynchronous send. */
     private record Answer(CompletableFuture<Message> message) implements CompletionListener {
         @Override
         public void onCompletion(Message sent) {

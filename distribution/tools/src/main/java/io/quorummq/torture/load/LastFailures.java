@@ -6,7 +6,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 
-/** What clients were refused, or was cut off, last; for whoever has to find out why a protocol is not served. */
+/** The most recent errors and interruptions that clients encountered, for diagnosing why a protocol is unavailable. */
 final class LastFailures {
     private static final int KEPT_MAX = 30;
 
@@ -32,12 +32,12 @@ final class LastFailures {
         return List.copyOf(failures);
     }
 
-    /** How many told of something of JMS that was closed. */
+    /** Returns the number of failures that reported a closed JMS object. */
     synchronized long closed() {
         return closed;
     }
 
-    /** How many there were in all. */
+    /** Returns the total number of failures. */
     synchronized long count() {
         return count;
     }

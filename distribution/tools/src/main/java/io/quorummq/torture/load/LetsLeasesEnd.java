@@ -8,11 +8,11 @@ import java.util.concurrent.ConcurrentMap;
 import java.util.random.RandomGenerator;
 
 /**
- * Lets the leases of some messages end. When such a message comes again, to whomever, it is first deleted with the handle of
- * the lease that has ended, which must be refused.
+ * A consumer behavior that lets the leases of some messages expire. When such a message is redelivered to any consumer,
+ * that consumer first tries to delete it with the expired receipt handle, which must be rejected.
  *
- * @param percent of the messages whose leases are let end
- * @param letGo the handles of such leases by the id of the message; shared by all consumers of the queue
+ * @param percent the percentage of messages whose leases are left to expire
+ * @param letGo the receipt handles of those leases, keyed by message ID and shared by all consumers of the queue
  */
 record LetsLeasesEnd(
         int percent, Deleting broker, ConcurrentMap<String, String> letGo, History history, RandomGenerator random)
@@ -34,9 +34,9 @@ record LetsLeasesEnd(
         return wanted;
     }
 
-    /** The broker as far as this is concerned. */
+    /** The broker operation that this behavior needs. */
     interface Deleting {
-        /** Deletes by a handle; false if the broker says that the handle is outdated. */
+        /** Deletes a message by its receipt handle. Returns false if the broker rejects the handle as stale. */
         boolean isDeleted(String handle) throws Exception;
     }
 }

@@ -14,22 +14,25 @@ import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
 /**
- * Clients of all protocols that send to and take from some queues of a cluster, whatever is done to it, and tell a history what
- * they were told and what they saw. Used by one thread, but for what asks only.
+ * The workload of a torture run: clients of all protocols that keep sending to and receiving from a cluster's queues
+ * during any fault, and record their operations and observations in a history. Except for its query methods, this class
+ * must be used by a single thread.
  */
 public final class Load implements AutoCloseable {
-    /** What nobody counts but somebody holds comes again within this time. */
+    /** A message that is held by a client but not counted by its queue is redelivered within this time. */
     private static final Duration QUIET = Queues.LEASE.plusSeconds(2);
 
-    /** Longer than it takes any client to find the next leader, and any lease to end. */
+    /** Longer than any client needs to find the new leader, and than any lease takes to expire. */
     private static final Duration STUCK = QUIET.multipliedBy(4);
 
     private static final long DRAIN_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
     private static final Duration CLOSE_MAX = Duration.ofSeconds(10);
-    /** A client hangs that does not end by itself within this time. */
+    /** A client that does not stop within this time is considered to be hanging. */
     private static final Duration STOP_MAX = Duration.ofSeconds(90);
 
-    /** Told late rather than early, and what is sent again was under way before. */
+    /**
+     * Backdates an interruption, because it is reported with a delay and the resent messages were in flight before it.
+     */
     private static final long INTERRUPTED_BEFORE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final Access access;
@@ -52,11 +55,11 @@ public final class Load implements AutoCloseable {
     private final Topic topic;
 
     /**
-     * Nothing is sent yet.
+     * Creates the load without starting it.
      *
      * @param nanoTime the clock of the history
-     * @param clock signs requests
-     * @param random decides what each client does
+     * @param clock the clock for signing requests
+     * @param random determines the behavior of each client
      */
     public Load(
             Access access,
@@ -86,7 +89,7 @@ public final class Load implements AutoCloseable {
         this.topic = new Topic(clients.caller(), endpoint);
     }
 
-    /** Makes the queues, and lets all clients go to work; the cluster serves. */
+    /** Creates the queues and starts all clients. The cluster must be available. */
     public void start() throws Exception {
         queues.create();
         if (settings.outlets().hasQueues()) {
@@ -96,7 +99,7 @@ public final class Load implements AutoCloseable {
         senders.publish();
     }
 
-    /** Lets consumers go to work, and no senders: to see what is there still; the cluster serves. */
+    /** Starts only the consumers, to find out which messages are still stored. The cluster must be available. */
     public void startConsumers() throws Exception {
         if (settings.outlets().hasQueues()) {
             receivers.start(settings.ratePerSecond());
@@ -107,39 +110,42 @@ public final class Load implements AutoCloseable {
         }
     }
 
-    /** Lets clients of each kind go to work, beside all others, that repeat each send under its duplicate id until it is answered. */
+    /**
+     * Starts additional clients of each kind that retry every send with the same duplicate detection ID until they
+     * receive a response.
+     */
     public Guests repeatSends() throws Exception {
         return senders.repeatSends();
     }
 
-    /** Lets clients go to work, beside all others, that commit in two phases, and repeat what is not answered. */
+    /** Starts additional clients that use two-phase commits and retry requests that receive no response. */
     public Guests commitInTwoPhases() {
         return senders.commitInTwoPhases(access);
     }
 
-    /** A client lost its node, be it that nobody broke anything. */
+    /** Records that a client lost its node, which can happen even without an injected fault. */
     private void interrupted() {
         history.disturbed(history.now() - INTERRUPTED_BEFORE_NANOS);
     }
 
-    /** To be called right before the fault of this name breaks something; more than once if it breaks more. */
+    /** Records that the named fault is about to disrupt the cluster. Must be called before each of its disruptions. */
     public void broken(String fault) {
         history.broken();
         silences.fault(fault);
     }
 
-    /** All protocols are served, though what was broken may not be mended. */
+    /** Records that all protocols are available again, although the fault may not have been repaired yet. */
     public void served() {
         silences.settle();
     }
 
-    /** What was broken is mended, and all protocols are served. */
+    /** Records that the fault has been repaired and all protocols are available. */
     public void healed() {
         served();
         history.healed();
     }
 
-    /** Sends no more than so many messages a second, until {@link #sendAsUsual}. */
+    /** Limits the send rate to the given messages per second, until {@link #sendAsUsual} is called. */
     public void sendAtMost(double perSecond) {
         pace.set(Math.min(perSecond, settings.ratePerSecond()));
     }
@@ -149,7 +155,7 @@ public final class Load implements AutoCloseable {
         pace.set(settings.ratePerSecond());
     }
 
-    /** How long the protocols were silent after faults. */
+    /** Returns the outages of each protocol after faults. */
     public Silences silences() {
         return silences;
     }
@@ -158,37 +164,39 @@ public final class Load implements AutoCloseable {
         return senders.halves();
     }
 
-    /** The names of the queues that are sent to. */
+    /** Returns the names of the queues that the load sends to. */
     public List<String> queues() {
         return Queues.ALL;
     }
 
-    /** How many sends, of one message or several, were acknowledged so far. */
+    /** Returns the number of sends acknowledged so far. A send may contain several messages. */
     public long acknowledged() {
         return silences.acknowledged();
     }
 
-    /** How many messages that was, each counted once, whatever subscriptions got it. */
+    /**
+     * Returns the number of acknowledged messages, counting each once regardless of how many subscriptions received it.
+     */
     public long messages() {
         return silences.messages();
     }
 
-    /** The protocols without an acknowledged send that began at that time of the clock or later. */
+    /** Returns the protocols without an acknowledged send that began at or after the given time. */
     public List<Protocol> notServedSince(long time) {
         return silences.notServedSince(time);
     }
 
-    /** Whether every protocol has had a send acknowledged that began at that time of the clock or later. */
+    /** Returns whether every protocol has an acknowledged send that began at or after the given time. */
     public boolean everyProtocolServedSince(long time) {
         return notServedSince(time).isEmpty();
     }
 
-    /** Has the endpoint of one subscription to the topic take nothing from now on, or everything again. */
+    /** Makes the endpoint of one topic subscription reject all messages, or accept them again. */
     public void failEndpoint(boolean isFailing) {
         endpoint.failing(isFailing);
     }
 
-    /** Lets consumers receive nothing until {@link #resumeConsumers}, after what they are about to receive. */
+    /** Pauses the consumers after their current receive, until {@link #resumeConsumers} is called. */
     public void pauseConsumers() {
         shift.gate().shut();
     }
@@ -198,31 +206,33 @@ public final class Load implements AutoCloseable {
         shift.gate().open();
     }
 
-    /** What clients were refused, or was cut off, last. */
+    /** Returns the most recent errors and interruptions that clients encountered. */
     public List<String> lastFailures() {
         return failures.all();
     }
 
-    /** How often a JMS client found its connection or session closed, instead of going over to the next leader with it. */
+    /**
+     * Returns how often a JMS client found its connection or session closed instead of failed over to the new leader.
+     */
     public long closedConnections() {
         return failures.closed();
     }
 
-    /** How often clients were refused something, or were cut off. */
+    /** Returns the total number of errors and interruptions that clients encountered. */
     public long failures() {
         return failures.count();
     }
 
-    /** Fails if a client has died, so that a long run does not go on without it. */
+    /** Fails if a client has died, so that a long run does not continue without it. */
     public void requireNoDeaths() {
         senders.regulars().requireNoDeaths();
         consumers.requireNoDeaths();
     }
 
     /**
-     * Lets all senders end after what they are doing.
+     * Stops all producers after their current operations.
      *
-     * @throws LoadFailure if one hangs, or has died
+     * @throws LoadFailure if a producer hangs or has died
      */
     public void stopSending() throws InterruptedException {
         silences.settle();
@@ -230,11 +240,12 @@ public final class Load implements AutoCloseable {
     }
 
     /**
-     * Lets consumers receive, and delete, all that is left, until the queues count nothing, visible, leased or delayed, and
-     * nothing comes any more; then ends them. If something is left for long that nobody gets, all consumers make new connections:
-     * a JMS client may have lost sight of what it prefetched before its node died.
+     * Lets the consumers receive and delete all remaining messages, until the queues report no visible, leased or
+     * delayed messages and no more arrive, and then stops them. If messages remain undelivered for a long time, all
+     * consumers reconnect, because a JMS client may have lost track of messages that it prefetched before its node
+     * failed.
      *
-     * @throws LoadFailure if that takes longer than this, or a consumer hangs, or has died
+     * @throws LoadFailure if draining takes longer than the given time, or if a consumer hangs or has died
      */
     public void drain(Duration max) throws InterruptedException {
         shift.drain();
@@ -258,17 +269,23 @@ public final class Load implements AutoCloseable {
         consumers.stop();
     }
 
-    /** Has one queue, which an earlier load has made, keep everything for {@link #rewind}; before {@link #start}. */
+    /**
+     * Makes one queue, which an earlier load must have created, retain all messages for {@link #rewind}. Must be called
+     * before {@link #start}.
+     */
     public void keepForRewind() throws Exception {
         rewinding.keep();
     }
 
-    /** Has everything come again that one queue got from this load, once that is drained. */
+    /** Rewinds one queue so that all messages from this load are redelivered. The load must have been drained. */
     public void rewind() throws Exception {
         rewinding.to(began);
     }
 
-    /** Takes what comes again after {@link #rewind}, be it another load's; fails if a message is missing that was acknowledged. */
+    /**
+     * Consumes the messages that are redelivered after {@link #rewind}, even if another load sent them. Fails if an
+     * acknowledged message is missing.
+     */
     public int takeRewound() throws Exception {
         var again = rewinding.takeAll();
         var missing = history.missing(names::isOfOrdered, again);
@@ -279,12 +296,15 @@ public final class Load implements AutoCloseable {
         return again.size();
     }
 
-    /** Whether consumers had to make new connections to be given all that was left. */
+    /** Returns whether the consumers had to reconnect to receive all remaining messages. */
     public boolean hasReconnected() {
         return shift.reconnections() > 0;
     }
 
-    /** Not known is not nothing. */
+    /**
+     * Returns the remaining messages by destination. If the counts are unavailable, the result is not empty, so that
+     * this is not mistaken for drained queues.
+     */
     private Map<String, String> left() throws InterruptedException {
         try {
             var left = queues.left();
@@ -301,7 +321,7 @@ public final class Load implements AutoCloseable {
         }
     }
 
-    /** Ends all clients, whatever they are doing. */
+    /** Stops all clients immediately. */
     @Override
     public void close() {
         senders.regulars().interrupt();

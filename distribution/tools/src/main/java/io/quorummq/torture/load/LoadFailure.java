@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.torture.load;
 
-/** The load did not do what it should, whatever was broken: a client hangs, or what is left does not come. */
+/**
+ * Thrown when the load fails in a way that no fault excuses: a client hangs, or remaining messages are not delivered.
+ */
 public final class LoadFailure extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

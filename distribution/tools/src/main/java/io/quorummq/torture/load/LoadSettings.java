@@ -2,15 +2,17 @@
 package io.quorummq.torture.load;
 
 /**
- * How much is sent, and how.
+ * The rate and shape of a torture load.
  *
- * @param bodyLength characters of a message
- * @param sendersPerProtocol clients of each protocol that send to the queue they all share; there are some more for the others
- * @param delayedPerProtocol clients of each protocol that send delayed messages
- * @param delaySecondsMin shortest delay of those that are delayed
- * @param delaySecondsMax longest delay
- * @param ratePerSecond messages a second of all senders together; what is published counts once for each subscription
- * @param outlets whether to queues, to a topic, or to both
+ * @param bodyLength the number of characters per message
+ * @param sendersPerProtocol the number of producers per protocol that send to the shared queue; the other queues
+ *     have additional producers
+ * @param delayedPerProtocol the number of producers per protocol that send delayed messages
+ * @param delaySecondsMin the shortest delay of a delayed message
+ * @param delaySecondsMax the longest delay of a delayed message
+ * @param ratePerSecond the total messages per second of all producers; a published message counts once for each
+ *     subscription
+ * @param outlets whether to send to queues, to a topic or to both
  */
 public record LoadSettings(
         int bodyLength,
@@ -25,7 +27,7 @@ public record LoadSettings(
     private static final int DELAY_SECONDS_MAX = 20;
     private static final int COPIES_PER_PUBLISHER = 1500;
 
-    /** Refuses what would be no load. */
+    /** Rejects values that are out of range. */
     public LoadSettings {
         if (bodyLength < BODY_LENGTH_MIN) {
             throw new IllegalArgumentException(
@@ -44,13 +46,13 @@ public record LoadSettings(
         }
     }
 
-    /** What a small cluster bears, with delays of seconds. */
+    /** Returns settings that a small cluster can handle, with delays of a few seconds. */
     public static LoadSettings of(int bodyLength, double ratePerSecond) {
         return new LoadSettings(
                 bodyLength, SENDERS_PER_PROTOCOL, 1, 1, DELAY_SECONDS_MAX, ratePerSecond, Outlets.QUEUES);
     }
 
-    /** The same, none of whose messages is delayed for longer. */
+    /** Returns a copy with the given maximum delay. */
     public LoadSettings withDelaysTo(int seconds) {
         return new LoadSettings(
                 bodyLength,
@@ -62,12 +64,12 @@ public record LoadSettings(
                 outlets);
     }
 
-    /** Each waits for its answer, so a high rate needs several. */
+    /** Returns the number of publishers of each kind. Each waits for its response, so a high rate needs several. */
     int publishersPerKind() {
         return 1 + (int) (ratePerSecond / COPIES_PER_PUBLISHER);
     }
 
-    /** The same, to these. */
+    /** Returns a copy with the given kinds of destinations. */
     public LoadSettings to(Outlets others) {
         return new LoadSettings(
                 bodyLength,

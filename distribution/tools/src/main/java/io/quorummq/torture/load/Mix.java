@@ -2,16 +2,17 @@
 package io.quorummq.torture.load;
 
 /**
- * How a sender sends.
+ * The proportions of the kinds of sends that a producer makes.
  *
- * @param once percent of the sends that are repeated with a duplicate id until they are acknowledged
- * @param together percent of the sends that are several messages, all or none of which are stored
- * @param withdrawn percent of the sends that are several messages in a transaction that is rolled back; all other sends are
- *     single messages
- * @param isStreaming whether a core client sends some of the single messages without waiting for them, as AMQP clients always do
- * @param togetherMax most messages of a send
- * @param delaySecondsMin shortest delay of a message
- * @param delaySecondsMax longest delay of a message; none is delayed if it is 0
+ * @param once the percentage of sends that are retried with a duplicate detection ID until they are acknowledged
+ * @param together the percentage of sends that store several messages atomically
+ * @param withdrawn the percentage of sends that put several messages in a transaction that is rolled back; all
+ *     other sends are single messages
+ * @param isStreaming whether a core client sends some of the single messages without waiting for them, as AMQP
+ *     clients always do
+ * @param togetherMax the maximum number of messages per send
+ * @param delaySecondsMin the shortest delay of a message
+ * @param delaySecondsMax the longest delay of a message; 0 means that messages are not delayed
  */
 record Mix(
         int once,
@@ -21,22 +22,22 @@ record Mix(
         int togetherMax,
         int delaySecondsMin,
         int delaySecondsMax) {
-    /** Single messages. */
+    /** Single messages only. */
     static final Mix SINGLE = new Mix(0, 0, 0, 2);
 
-    /** Single messages, each with a duplicate id. */
+    /** Single messages, each with a duplicate detection ID. */
     static final Mix ONCE = new Mix(100, 0, 0, 2);
 
     static final Mix SHARED_BY_HTTP = new Mix(25, 20, 0, 16);
     static final Mix SHARED_BY_JMS = new Mix(20, 25, 10, 8);
     static final Mix PUBLISHED_BY_HTTP = new Mix(0, 50, 0, 8);
-    /** Large transactions and batches, for as many messages as possible. */
+    /** Large transactions and batches, for the highest possible message rate. */
     static final Mix PUBLISHED_IN_BULK = new Mix(0, 95, 2, 50);
 
     static final Mix PUBLISHED_IN_BULK_BY_HTTP = new Mix(0, 100, 0, 16);
     static final Mix IN_ORDER = new Mix(0, 20, 0, true, 8, 0, 0);
 
-    /** Without delays. */
+    /** Creates a mix without delays. */
     Mix(int once, int together, int withdrawn, int togetherMax) {
         this(once, together, withdrawn, false, togetherMax, 0, 0);
     }

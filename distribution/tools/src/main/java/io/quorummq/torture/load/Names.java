@@ -2,17 +2,20 @@
 package io.quorummq.torture.load;
 
 /**
- * The names of a load's clients.
+ * Generates the names of a load's clients.
  *
- * @param run told from that of every earlier load
+ * @param run an ID that distinguishes this load from all earlier ones
  */
 record Names(String run) {
-    /** Short, as each message carries it; without what separates it from a number. */
+    /**
+     * Returns a client name. It is short because every message contains it, and it does not include the separator
+     * before the sequence number.
+     */
     String client(Protocol protocol, String queue, String role, int number) {
         return protocol.label() + "." + queue.substring(Queues.PREFIX.length()) + "." + role + number + "." + run;
     }
 
-    /** Whether a producer of this name sends to the queue that is rewound, in whatever run. */
+    /** Returns whether a producer with the given name, from any run, sends to the queue that is rewound. */
     boolean isOfOrdered(String producer) {
         return producer.contains("." + Queues.ORDERED.substring(Queues.PREFIX.length()) + ".s");
     }

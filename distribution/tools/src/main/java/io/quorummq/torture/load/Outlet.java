@@ -9,9 +9,9 @@ import jakarta.jms.TextMessage;
 import java.util.List;
 
 /**
- * What a client sends to: a queue, or a topic.
+ * The queue or topic that a client sends to.
  *
- * @param tags of each message to a topic; they decide which subscriptions get it
+ * @param tags the tags of each message to a topic, which determine the subscriptions that receive it
  */
 record Outlet(String name, boolean isTopic, List<String> tags) {
     static Outlet queue(String name) {
@@ -22,7 +22,7 @@ record Outlet(String name, boolean isTopic, List<String> tags) {
         return new Outlet(name, true, tags);
     }
 
-    /** What becomes of messages of this producer: the names under which the history knows them. */
+    /** Returns the producer names under which the history records this producer's messages, one for each copy. */
     List<String> copiesOf(String producer) {
         return isTopic
                 ? Subscription.to(tags).stream()

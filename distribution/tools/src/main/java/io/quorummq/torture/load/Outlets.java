@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.torture.load;
 
-/** What a load sends to. */
+/** The kinds of destinations that a load sends to. */
 public enum Outlets {
     QUEUES,
-    /** With subscriptions of every kind; in large transactions and batches. */
+    /** A topic with subscriptions of every kind, published to in large transactions and batches. */
     TOPIC,
-    /** As applications do that know nothing of each other. */
+    /** Both queues and the topic, as if used by independent applications. */
     ALL;
 
     public boolean hasQueues() {

@@ -4,7 +4,10 @@ package io.quorummq.torture.load;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/** Spreads the sends of many clients evenly over time. What an outage kept from being sent is not made up for. */
+/**
+ * A rate limiter that spreads the sends of many clients evenly over time. Sends that an outage prevented are not made
+ * up later.
+ */
 final class Pace {
     private long intervalNanos;
     private final LongSupplier nanoTime;
@@ -16,12 +19,15 @@ final class Pace {
         set(messagesPerSecond);
     }
 
-    /** From the turn after the next on. */
+    /** Changes the rate, which takes effect after the next slot. */
     synchronized void set(double messagesPerSecond) {
         intervalNanos = (long) (TimeUnit.SECONDS.toNanos(1) / messagesPerSecond);
     }
 
-    /** Takes the next turn for so many messages; gives how many nanoseconds from now it begins, 0 if it has. */
+    /**
+     * Reserves the next slot for the given number of messages. Returns the nanoseconds until the slot begins, or 0 if
+     * it has begun.
+     */
     synchronized long turn(int messages) {
         var now = nanoTime.getAsLong();
         var turn = next - now > 0 ? next : now;

@@ -4,21 +4,24 @@ package io.quorummq.torture.load;
 import java.time.Duration;
 import java.util.Locale;
 
-/** What a client speaks: CMQ over HTTP, JMS over Artemis' core protocol, JMS over AMQP, JMS over OpenWire. */
+/** The protocol of a load client: CMQ over HTTP, or JMS over the Artemis core protocol, AMQP or OpenWire. */
 public enum Protocol {
     /**
-     * The server counts a delay by the cluster's clock. With a new leader that is behind by as much as the last entries came
-     * late to it; what was sent before comes earlier by that.
+     * The server measures a delay on the cluster's clock. On a new leader, that clock lags by the time that the last
+     * entries took to reach the node, and previously sent messages are delivered earlier by that amount.
      */
     HTTP(Duration.ofMillis(500)),
-    /** The sender names the time itself, by its wall clock. */
+    /** The sender specifies the delivery time itself, using its wall clock. */
     CORE(Duration.ofMillis(20)),
-    /** As with {@link #CORE}. */
+    /** Handles delays like {@link #CORE}. */
     AMQP(Duration.ofMillis(20)),
-    /** As with {@link #HTTP}. */
+    /** Handles delays like {@link #HTTP}. */
     OPENWIRE(Duration.ofMillis(500));
 
-    /** By so much of the time that passes the cluster's clock is drawn towards the wall clocks of its nodes, while these are set. */
+    /**
+     * The fraction of elapsed time by which the cluster's clock is slewed toward the nodes' wall clocks while those are
+     * being changed.
+     */
     private static final double DRAWN = 0.05;
 
     private final Duration behind;
@@ -27,12 +30,15 @@ public enum Protocol {
         this.behind = behind;
     }
 
-    /** As it is called in reports. */
+    /** Returns the name used in reports. */
     public String label() {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /** How much earlier than its delay, by a monotonic clock, a message may come while no clock is wrong. */
+    /**
+     * Returns how much earlier than its delay, measured on a monotonic clock, a message may be delivered while all
+     * clocks are correct.
+     */
     public Duration earlyMax(Duration delay) {
         return behind.plusMillis(Math.round(delay.toMillis() * DRAWN));
     }

@@ -16,7 +16,10 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
 
-/** Takes what is pushed, on the address by which the nodes see this machine. An answer may get lost, so that a message comes again. */
+/**
+ * An HTTP server that receives pushed messages, on the IP address at which the nodes reach this machine. A response can
+ * be lost, in which case the message is pushed again.
+ */
 final class PushEndpoint implements AutoCloseable {
     private static final int TAKEN = 204;
     private static final int REFUSED = 503;
@@ -29,7 +32,7 @@ final class PushEndpoint implements AutoCloseable {
     private volatile boolean isFailing;
 
     /**
-     * Takes nothing yet.
+     * Creates the endpoint without opening it.
      *
      * @param node any endpoint of the cluster
      */
@@ -49,7 +52,10 @@ final class PushEndpoint implements AutoCloseable {
         server = opened;
     }
 
-    /** Sends nothing: a datagram's socket only asks for the way. */
+    /**
+     * Returns the local IP address that routes to the node. Connecting a datagram socket only looks up the route and
+     * sends nothing.
+     */
     private static InetAddress seenBy(URI node) throws IOException {
         try (var socket = new DatagramSocket()) {
             socket.connect(new InetSocketAddress(node.getHost(), node.getPort()));
@@ -57,7 +63,7 @@ final class PushEndpoint implements AutoCloseable {
         }
     }
 
-    /** Where the messages of this subscription go. */
+    /** Returns the URL to which the given subscription's messages are pushed. */
     String addressOf(Subscription subscription) {
         if (server == null) {
             throw new IllegalStateException("the push endpoint is not open");
@@ -66,7 +72,7 @@ final class PushEndpoint implements AutoCloseable {
         return "http://" + address.getHostString() + ":" + address.getPort() + "/" + subscription.label();
     }
 
-    /** Whether nothing that {@link Subscription#PUSH_FAILING} gets is taken from now on. */
+    /** Sets whether all messages for {@link Subscription#PUSH_FAILING} are rejected. */
     void failing(boolean failing) {
         isFailing = failing;
     }

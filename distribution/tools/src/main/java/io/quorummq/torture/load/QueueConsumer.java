@@ -8,9 +8,12 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Receives from one queue through one client, and deletes what it receives, at once or when it comes again. */
+/**
+ * A worker that receives from one queue through one client, and deletes each message either immediately or when it is
+ * redelivered.
+ */
 final class QueueConsumer implements Workers.Work {
-    /** An application does not hammer at a cluster that is down. */
+    /** Like a real application, the client backs off while the cluster is down. */
     private static final long PAUSE_AFTER_FAILURE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final String name;
@@ -22,10 +25,12 @@ final class QueueConsumer implements Workers.Work {
     private final Witness witness;
 
     /**
-     * Goes on until its shift ends; closes the client then.
+     * Creates a consumer that runs until it is stopped, and then closes the client.
      *
-     * @param lease for how long nobody else is given what was received; null where there is no such thing
-     * @param isAlone whether it is the only consumer of its queue, so that it sees each producer's order
+     * @param lease how long a received message is hidden from other consumers, or null if the protocol has no
+     *     leases
+     * @param isAlone whether this is the only consumer of its queue, so that it sees each producer's messages in
+     *     order
      */
     QueueConsumer(
             String name,

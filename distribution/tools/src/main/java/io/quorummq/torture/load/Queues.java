@@ -8,21 +8,27 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The queues of a load, made and counted by CMQ's HTTP API. */
+/** Creates the queues of a load and counts their messages, using the CMQ HTTP API. */
 final class Queues {
     static final String PREFIX = "torture-";
-    /** All protocols send and take: single messages, several together, some withdrawn, some repeated with a duplicate id. */
+    /**
+     * The queue that all protocols send to and receive from, with single messages, atomic batches, rollbacks, and
+     * retries with a duplicate detection ID.
+     */
     static final String SHARED = PREFIX + "shared";
-    /** A producer for each protocol, and one consumer alone: what each has sent comes in its order. */
+    /**
+     * The queue with one producer per protocol and a single consumer, which must receive each producer's messages in
+     * order.
+     */
     static final String ORDERED = PREFIX + "ordered";
-    /** Delayed messages. */
+    /** The queue for delayed messages. */
     static final String LATER = PREFIX + "later";
-    /** Consumers let leases end. */
+    /** The queue whose consumers let leases expire. */
     static final String LEASED = PREFIX + "leased";
 
     static final List<String> ALL = List.of(SHARED, ORDERED, LATER, LEASED);
 
-    /** Where a message would go that was handed out a thousand times, and must not be in the end. */
+    /** The dead-letter queue for messages that were delivered a thousand times. It must be empty at the end. */
     private static final String DEAD = PREFIX + "dead";
 
     static final Duration LEASE = Duration.ofSeconds(5);
@@ -34,7 +40,7 @@ final class Queues {
         this.caller = caller;
     }
 
-    /** Makes all of them; those of an earlier load are used again. */
+    /** Creates all queues, reusing those of an earlier load. */
     void create() throws Exception {
         caller.make(cmq -> cmq.createQueue(DEAD, Map.of()));
         var attributes = Map.of(
@@ -51,7 +57,10 @@ final class Queues {
         }
     }
 
-    /** Answers whether the shared queue takes them: not while nodes of the first release are in the cluster. */
+    /**
+     * Enables half messages on the shared queue and returns whether that succeeded. It fails while the cluster has
+     * nodes of the first release.
+     */
     boolean allowHalfMessages() throws Exception {
         try {
             caller.make(cmq -> cmq.setQueueAttributes(
@@ -64,7 +73,7 @@ final class Queues {
         return caller.call(cmq -> cmq.queueAttributes(SHARED)).members().containsKey("transaction");
     }
 
-    /** What each queue counts, visible, received or delayed; without those that count none. */
+    /** Returns the visible, leased and delayed message counts of each non-empty queue. */
     Map<String, String> left() throws Exception {
         var left = new TreeMap<String, String>();
         for (var queue : List.of(SHARED, ORDERED, LATER, LEASED, DEAD)) {
@@ -79,7 +88,7 @@ final class Queues {
         return left;
     }
 
-    /** How many messages a queue counts, visible, leased and delayed. */
+    /** Returns the total number of visible, leased and delayed messages in a queue. */
     static long messages(CmqCaller caller, String queue) throws Exception {
         var counts = caller.call(cmq -> cmq.queueAttributes(queue));
         return counts.activeMessages() + counts.inactiveMessages() + counts.delayedMessages();

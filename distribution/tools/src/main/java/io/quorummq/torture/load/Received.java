@@ -9,11 +9,11 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message as it came.
+ * A message as received by a load client.
  *
- * @param name which message it is; null if its body is not as it was made
- * @param id the broker's id of it; empty where the protocol does not tell
- * @param handle by what it is deleted; empty where the protocol has no such thing
+ * @param name the message's name, or null if its body is corrupt
+ * @param id the broker's message ID, or an empty string if the protocol does not provide it
+ * @param handle the receipt handle, or an empty string if the protocol has none
  */
 record Received(@Nullable String name, String body, String id, String handle) {
     static Received of(String body) {
@@ -25,12 +25,12 @@ record Received(@Nullable String name, String body, String id, String handle) {
                 Body.name(message.body()).orElse(null), message.body(), message.msgId(), message.receiptHandle());
     }
 
-    /** The same under another name, if it has one. */
+    /** Returns a copy with a transformed name, or this message if it has no name. */
     Received as(UnaryOperator<String> other) {
         return name == null ? this : new Received(other.apply(name), body, id, handle);
     }
 
-    /** The names of those that have one. */
+    /** Returns the names of the messages that have one. */
     static List<String> names(List<Received> received) {
         var names = new ArrayList<String>(received.size());
         for (var one : received) {

@@ -10,13 +10,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** Lets consumers of all kinds go to work. */
+/** Starts the load's consumers of all kinds. */
 final class Receivers {
     private static final int MESSAGES_PER_CONSUMER = 1000;
     private static final int MESSAGES_TOGETHER = 10;
     private static final int COPIES_TOGETHER = 50;
 
-    /** Of all subscriptions together; one of them gets a seventh at most. */
+    /** Counts the copies for all subscriptions together; a single subscription receives at most a seventh of them. */
     private static final int COPIES_PER_CONSUMER = 4000;
 
     private static final int LEASE_CONSUMERS = 2;
@@ -38,7 +38,7 @@ final class Receivers {
         this.random = random;
     }
 
-    /** Lets those of all queues go to work, as many as take this rate. */
+    /** Starts enough consumers on all queues to handle the given rate. */
     void start(double ratePerSecond) {
         for (var protocol : Protocol.values()) {
             for (int n = 0; n <= ratePerSecond / MESSAGES_PER_CONSUMER; n++) {
@@ -79,7 +79,10 @@ final class Receivers {
         shift.workers().start(name, new QueueConsumer(name, client, habit, lease, isAlone, shift, witness));
     }
 
-    /** Lets consumers of the topic's subscriptions go to work, but for those that push; what is durable is there when this returns. */
+    /**
+     * Starts consumers for the topic's subscriptions, except for push subscriptions. The durable subscriptions exist
+     * when this method returns.
+     */
     void subscribe(double ratePerSecond) throws JMSException {
         receive(Subscription.PUSH_FAILING, Topic.GIVEN_UP, 1);
         for (var subscription : Subscription.values()) {

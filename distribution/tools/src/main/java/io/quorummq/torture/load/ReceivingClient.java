@@ -3,20 +3,20 @@ package io.quorummq.torture.load;
 
 import java.util.List;
 
-/** A client that takes from one queue, used by one thread, through any number of failures. */
+/** A client that receives from one queue and survives any number of failures. Not thread-safe. */
 interface ReceivingClient extends AutoCloseable {
-    /** The next messages, as many as this client likes to take at once; none if none came within a second or two. */
+    /** Returns the next batch of messages, or an empty list if none arrived within a second or two. */
     List<Received> receive() throws Exception;
 
     /**
-     * Returns when it is acknowledged that these are gone; after an exception their outcome is unknown. Where messages are received
-     * in a transaction, they are all that was received last.
+     * Deletes the messages and waits for the acknowledgment. After an exception, the outcome is unknown. A
+     * transactional client must be given all messages from the last receive.
      *
-     * @return those that were not deleted, as the broker says
+     * @return the messages that the broker reports as not deleted
      */
     List<Received> delete(List<Received> received) throws Exception;
 
-    /** After an exception: makes the client usable again, as an application would. */
+    /** Makes the client usable again after an exception, as an application would. */
     void recover();
 
     @Override

@@ -6,7 +6,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/** Sends a queue back that was consumed to its end, and takes everything once more. */
+/** Rewinds a fully consumed queue and consumes all of its messages again. */
 final class Rewinding {
     private static final String WINDOW = "43200";
 
@@ -18,7 +18,7 @@ final class Rewinding {
         this.queue = queue;
     }
 
-    /** Has the queue, which is there, keep everything from now on. */
+    /** Makes the existing queue retain all consumed messages from now on. */
     void keep() throws Exception {
         caller.make(cmq -> cmq.setQueueAttributes(queue, Map.of("rewindSeconds", WINDOW)));
     }
@@ -28,7 +28,7 @@ final class Rewinding {
         caller.make(cmq -> cmq.call("RewindQueue", parameters));
     }
 
-    /** The names of all that come, until the queue is empty. Then nothing is kept any more. */
+    /** Consumes until the queue is empty and returns the names of the messages. Then disables the retention. */
     Set<String> takeAll() throws Exception {
         var names = new HashSet<String>();
         var client = new HttpReceivingClient(caller, queue);

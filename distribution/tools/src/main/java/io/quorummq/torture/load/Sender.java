@@ -12,9 +12,9 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Sends to one queue or topic through one client, one thing after the other, each message under a name of its own. */
+/** A worker that sends sequentially to one queue or topic through one client, giving each message a unique name. */
 final class Sender implements Workers.Work {
-    /** An application does not hammer at a cluster that is down. */
+    /** Like a real application, the client backs off while the cluster is down. */
     private static final long PAUSE_AFTER_FAILURE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final String producer;
@@ -29,9 +29,9 @@ final class Sender implements Workers.Work {
     private int sequence;
 
     /**
-     * Goes on until these workers are stopped; closes the client then.
+     * Creates a producer that runs until the given workers are stopped, and then closes the client.
      *
-     * @param bodyLength characters of a message
+     * @param bodyLength the number of characters per message
      */
     Sender(
             String producer,
@@ -73,7 +73,8 @@ final class Sender implements Workers.Work {
             sendTogether();
         } else if (percent < third && client instanceof SendingClient.Withdrawing withdrawing) {
             withdraw(withdrawing);
-        } else if (protocol == Protocol.AMQP // core's client takes what it has only written for acknowledged
+        // The core client reports a send as complete as soon as it has been written.
+        } else if (protocol == Protocol.AMQP
                 && client instanceof SendingClient.SideBySide several
                 && random.nextBoolean()) {
             send(random.nextInt(2, mix.togetherMax() + 1), several);
@@ -87,7 +88,7 @@ final class Sender implements Workers.Work {
         }
     }
 
-    /** So many messages, each with an outcome of its own. */
+    /** Sends the given number of messages, each with an independent outcome. */
     private void send(int count, SendingClient.SideBySide sending) throws InterruptedException {
         if (!isMyTurn(count)) {
             return;
@@ -147,7 +148,7 @@ final class Sender implements Workers.Work {
         }
     }
 
-    /** Repeats it until it is acknowledged; it is not acknowledged only if this is to end. */
+    /** Retries a send until it is acknowledged or the worker is stopped. */
     private void sendOnce() throws InterruptedException {
         if (!isMyTurn(1)) {
             return;
@@ -174,7 +175,9 @@ final class Sender implements Workers.Work {
         }
     }
 
-    /** Whatever becomes of the rollback: without a commit nothing may be stored. */
+    /**
+     * Sends messages and rolls them back. Whatever the outcome of the rollback, nothing may be stored without a commit.
+     */
     private void withdraw(SendingClient.Withdrawing withdrawing) throws InterruptedException {
         var count = random.nextInt(2, mix.togetherMax() + 1);
         if (!isMyTurn(count)) {
@@ -244,7 +247,7 @@ final class Sender implements Workers.Work {
         letters.forEach(letter -> letter.tell(history));
     }
 
-    /** A message that was not sent yet, and what is to become of it. */
+    /** A message that has not been sent yet, with the copies that the broker is expected to deliver. */
     private record Letter(String name, List<Sent> copies, String body) {
         void tell(Consumer<String> history) {
             copies.forEach(copy -> history.accept(copy.name()));

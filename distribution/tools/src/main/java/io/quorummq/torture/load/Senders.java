@@ -8,7 +8,7 @@ import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
-/** Lets senders of all kinds go to work. */
+/** Starts the load's producers of all kinds. */
 final class Senders {
     private static final int TWO_PHASE_SENDERS = 3;
 
@@ -40,7 +40,7 @@ final class Senders {
         this.regulars = newWorkers.get();
     }
 
-    /** All but the guests. */
+    /** Returns the permanent producers, excluding those that a fault starts temporarily. */
     Workers regulars() {
         return regulars;
     }
@@ -49,7 +49,7 @@ final class Senders {
         return halves;
     }
 
-    /** Lets those of all queues go to work. */
+    /** Starts the producers for all queues. */
     void start(boolean hasHalfMessages) {
         if (hasHalfMessages) {
             var name = "half." + names.run();
@@ -70,7 +70,7 @@ final class Senders {
         send(Protocol.HTTP, Queues.LEASED, 1, Mix.SINGLE);
     }
 
-    /** Lets those of the topic go to work, if it has any; its subscriptions exist. */
+    /** Starts the topic's publishers, if the load uses the topic. Its subscriptions must already exist. */
     void publish() {
         if (settings.outlets() == Outlets.TOPIC) {
             for (int team = 0; team < settings.publishersPerKind(); team++) {

@@ -5,49 +5,59 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * A client that sends to one queue or topic, used by one thread, through any number of failures. A send returns when it was
- * acknowledged; after an exception its outcome is unknown.
+ * A client that sends to one queue or topic and survives any number of failures. A send returns once it has been
+ * acknowledged; after an exception, its outcome is unknown. Not thread-safe.
  */
 interface SendingClient extends AutoCloseable {
-    /** The names under which the history knows this producer's messages: one for each copy that the broker makes of them. */
+    /**
+     * Returns the producer names under which the history records this producer's messages, one for each copy that the
+     * broker makes.
+     */
     default List<String> copiesOf(String producer) {
         return List.of(producer);
     }
 
-    /** Sends a message that comes after this delay, of whole seconds where its protocol knows no less. */
+    /** Sends a message with the given delay, which must be in whole seconds if the protocol has no finer resolution. */
     void send(String body, Duration delay) throws Exception;
 
-    /** Sends a message that is stored once, however often it is sent with this id. */
+    /** Sends a message that is stored only once, however often it is sent with the given ID. */
     void sendOnce(String body, String id) throws Exception;
 
     /**
-     * Sends messages of which all are stored or none.
+     * Sends several messages atomically.
      *
-     * @param beforeCommit is run right before it is asked that they be stored; if it was not, they never are
+     * @param beforeCommit run immediately before the commit is requested; if it has not run, the messages are never
+     *     stored
      */
     void sendTogether(List<String> bodies, Duration delay, Runnable beforeCommit) throws Exception;
 
-    /** After an exception: makes the client usable again, as an application would. */
+    /** Makes the client usable again after an exception, as an application would. */
     void recover();
 
     @Override
     void close();
 
-    /** A client that can have several sends under way. */
+    /** A client that can have several sends in flight. */
     interface SideBySide {
-        /** Returns when each message was acknowledged by itself; after an exception the outcome of all is unknown. */
+        /**
+         * Sends the messages and returns once each has been acknowledged individually. After an exception, the outcome
+         * of all of them is unknown.
+         */
         void sendSideBySide(List<String> bodies, Duration delay) throws Exception;
     }
 
-    /** A client that can send without asking for acknowledgements. */
+    /** A client that can send without requesting acknowledgments. */
     interface Streaming {
-        /** Sends without waiting, and returns when the last message was acknowledged. The outcome of the others stays unknown. */
+        /**
+         * Sends without waiting, and returns once the last message has been acknowledged. The outcome of the others
+         * remains unknown.
+         */
         void stream(List<String> bodies) throws Exception;
     }
 
-    /** A client that can change its mind. */
+    /** A client that can roll back its sends. */
     interface Withdrawing {
-        /** Sends messages in a transaction that is rolled back: none of them is ever to be received. */
+        /** Sends messages in a transaction and rolls it back. None of them may ever be received. */
         void sendAndRollBack(List<String> bodies) throws Exception;
     }
 }

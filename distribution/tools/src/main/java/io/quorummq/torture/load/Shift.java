@@ -5,7 +5,10 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 
-/** The time for which consumers work, with its breaks, and with its end, when they only clear up. */
+/**
+ * The control state shared by a load's consumers: whether they are paused, have to reconnect, or are draining the
+ * queues at the end of a run.
+ */
 final class Shift {
     private final Workers workers;
     private final Gate gate = new Gate();
@@ -24,12 +27,12 @@ final class Shift {
         return workers;
     }
 
-    /** Where consumers wait while they are to receive nothing. */
+    /** Returns the gate at which consumers wait while they are paused. */
     Gate gate() {
         return gate;
     }
 
-    /** Nothing new is sent: what is received is deleted at once. */
+    /** Switches to draining, in which nothing new is sent and received messages are deleted immediately. */
     void drain() {
         isDraining = true;
         gate.open();
@@ -39,22 +42,24 @@ final class Shift {
         return isDraining;
     }
 
-    /** Has every consumer make a new connection before it receives again: what the old one holds is given back. */
+    /**
+     * Makes every consumer reconnect before its next receive, which releases the messages held by its old connection.
+     */
     void reconnect() {
         reconnections.incrementAndGet();
     }
 
-    /** How often consumers were to make a new connection. */
+    /** Returns how often the consumers have been told to reconnect. */
     int reconnections() {
         return reconnections.get();
     }
 
-    /** A message came. */
+    /** Records that a message was received. */
     void received() {
         receivedAt = nanoTime.getAsLong();
     }
 
-    /** How long ago the last message came. */
+    /** Returns the time since the last message was received. */
     Duration sinceReceived() {
         return Duration.ofNanos(nanoTime.getAsLong() - receivedAt);
     }

@@ -13,9 +13,9 @@ import java.util.TreeMap;
 import java.util.function.LongSupplier;
 
 /**
- * For each protocol, how long no send was acknowledged while something was broken. A round is the time from one fault to
- * the end of the healing, or to the next fault; its silence is the longest time without an acknowledgement in it. One that
- * was on its way when the fault came does not count as service, as the time is counted from the fault.
+ * Measures, for each protocol, how long no send was acknowledged during a fault. A round lasts from a fault until
+ * recovery or the next fault, and its outage is the longest period without an acknowledgment. Time is measured from the
+ * fault, and an acknowledgment that was already in flight then does not count as availability.
  */
 public final class Silences {
     private final LongSupplier nanoTime;
@@ -25,17 +25,17 @@ public final class Silences {
     private long acknowledged;
     private long messages;
 
-    /** No fault yet. */
+    /** Creates a tracker with no fault in progress. */
     Silences(LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
         Arrays.stream(Protocol.values()).forEach(protocol -> watches.put(protocol, new Watch()));
     }
 
     /**
-     * A send over this protocol was acknowledged.
+     * Records an acknowledged send over the given protocol.
      *
-     * @param beganAt when the send began
-     * @param sent how many messages it was
+     * @param beganAt the time at which the send began
+     * @param sent the number of messages in the send
      */
     synchronized void acknowledged(Protocol protocol, long beganAt, int sent) {
         acknowledged++;
@@ -43,17 +43,19 @@ public final class Silences {
         watch(protocol).acknowledged(beganAt, nanoTime.getAsLong());
     }
 
-    /** How many sends were acknowledged so far, over all protocols. */
+    /** Returns the number of sends acknowledged so far, across all protocols. */
     synchronized long acknowledged() {
         return acknowledged;
     }
 
-    /** How many messages that was, each counted once, whatever subscriptions got it. */
+    /**
+     * Returns the number of acknowledged messages, counting each once regardless of how many subscriptions received it.
+     */
     synchronized long messages() {
         return messages;
     }
 
-    /** Ends the round that is on, if there is one, and begins that of the fault of this name. */
+    /** Ends the current round, if any, and begins a round for the named fault. */
     synchronized void fault(String name) {
         settle();
         fault = name;
@@ -61,7 +63,7 @@ public final class Silences {
         watches.values().forEach(watch -> watch.begin(now));
     }
 
-    /** Ends the round that is on, if there is one. */
+    /** Ends the current round, if any. */
     synchronized void settle() {
         if (fault.isEmpty()) {
             return;
@@ -73,7 +75,10 @@ public final class Silences {
         fault = "";
     }
 
-    /** Since the fault that is on: the longest that a send took, or that a protocol had none acknowledged. */
+    /**
+     * Returns the longest send, or the longest time for which a protocol had no acknowledgment, since the current fault
+     * began.
+     */
     public synchronized Duration longestWait() {
         var now = nanoTime.getAsLong();
         return watches.values().stream()
@@ -82,7 +87,7 @@ public final class Silences {
                 .orElseThrow();
     }
 
-    /** The protocols without an acknowledged send that began at that time or later. */
+    /** Returns the protocols without an acknowledged send that began at or after the given time. */
     synchronized List<Protocol> notServedSince(long time) {
         return watches.entrySet().stream()
                 .filter(watch -> !watch.getValue().hasServedSince(time))
@@ -90,7 +95,7 @@ public final class Silences {
                 .toList();
     }
 
-    /** What the rounds that have ended come to, by name of the fault and by protocol. */
+    /** Returns the statistics of the completed rounds, by fault name and protocol. */
     public synchronized List<Row> rows() {
         var rows = new ArrayList<Row>();
         silences.forEach(
@@ -98,7 +103,7 @@ public final class Silences {
         return rows;
     }
 
-    /** {@link #rows} for people. */
+    /** Formats {@link #rows} as a human-readable table. */
     public String table() {
         var lines = new StringBuilder(line("fault", "protocol", "rounds", "median", "worst"));
         for (var row : rows()) {
@@ -124,7 +129,7 @@ public final class Silences {
         return watch;
     }
 
-    /** The silences of one protocol after the faults of one name. */
+    /** The outage statistics of one protocol for one kind of fault. */
     public record Row(String fault, Protocol protocol, int rounds, Duration median, Duration worst) {
         private static Row of(String fault, Protocol protocol, List<Duration> silences) {
             var sorted = silences.stream().sorted().toList();
@@ -133,7 +138,7 @@ public final class Silences {
         }
     }
 
-    /** The acknowledgements over one protocol in the round that is on. */
+    /** Tracks the acknowledgments of one protocol in the current round. */
     private static final class Watch {
         private boolean hasServed;
         private long servedAt;
@@ -162,7 +167,7 @@ public final class Silences {
             return silence.toNanos() > slowest ? silence : Duration.ofNanos(slowest);
         }
 
-        /** The silence that goes on counts too. */
+        /** Returns the longest outage, including one that is still ongoing. */
         Duration longest(long now) {
             return Duration.ofNanos(Math.max(longest, now - last));
         }

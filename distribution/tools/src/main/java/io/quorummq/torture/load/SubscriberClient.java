@@ -3,7 +3,7 @@ package io.quorummq.torture.load;
 
 import java.util.List;
 
-/** Receives what a subscription gets, and calls each message by the name of that copy. */
+/** Receives the messages of a subscription, and gives each the name of that subscription's copy. */
 record SubscriberClient(Subscription subscription, ReceivingClient client) implements ReceivingClient {
     @Override
     public List<Received> receive() throws Exception {

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * A subscription to the topic of a load. The history knows each message that it is to get under a name of that copy's own: so a copy that
- * never comes is a lost message, and one that the filter should have kept away is one that nobody sent.
+ * A subscription to the load's topic. The history records each expected copy of a message under its own name, so a copy
+ * that never arrives counts as lost, and one that the filter should have excluded counts as never sent.
  */
 enum Subscription {
     QUEUE_ALL(Kind.QUEUE, ""),
@@ -15,7 +15,7 @@ enum Subscription {
     QUEUE_BLUE(Kind.QUEUE, "blue"),
     PUSH_ALL(Kind.PUSH, ""),
     PUSH_BLUE(Kind.PUSH, "blue"),
-    /** Its endpoint takes nothing for as long as faults strike. */
+    /** A push subscription whose endpoint rejects all messages while faults are being injected. */
     PUSH_FAILING(Kind.PUSH, "red"),
     CORE_ALL(Kind.CORE, ""),
     CORE_RED(Kind.CORE, "red"),
@@ -27,13 +27,17 @@ enum Subscription {
     private final Kind kind;
     private final String tag;
 
-    /** @param tag of the messages that it gets; empty for all */
+    /**
+     * Creates a subscription.
+     *
+     * @param tag the tag of the messages that it receives, or an empty string for all messages
+     */
     Subscription(Kind kind, String tag) {
         this.kind = kind;
         this.tag = tag;
     }
 
-    /** What gets the messages: a queue, an HTTP endpoint, or a durable JMS subscriber by one protocol or the other. */
+    /** The kind of subscriber: a queue, an HTTP endpoint, or a durable JMS subscriber over core or AMQP. */
     enum Kind {
         QUEUE,
         PUSH,
@@ -41,7 +45,7 @@ enum Subscription {
         AMQP
     }
 
-    /** Those that get messages with these tags. */
+    /** Returns the subscriptions that receive messages with the given tags. */
     static List<Subscription> to(List<String> tags) {
         return Arrays.stream(values())
                 .filter(each -> each.tag.isEmpty() || tags.contains(each.tag))
@@ -56,17 +60,17 @@ enum Subscription {
         return tag;
     }
 
-    /** As it is called in reports. */
+    /** Returns the name used in reports. */
     String label() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /** The queue that it fills, or the durable subscription. */
+    /** Returns the name of the target queue or of the durable subscription. */
     String place() {
         return Queues.PREFIX + label();
     }
 
-    /** The name of its copy of a message, or of a producer's messages. */
+    /** Returns the name of this subscription's copy of a message, or of a producer's messages. */
     String copyOf(String name) {
         return label() + AFTER_LABEL + name;
     }

@@ -5,10 +5,10 @@ import io.quorummq.torture.load.Subscription.Kind;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The topic of a load, and the subscriptions that CMQ knows, made and counted by its HTTP API. */
+/** Creates the load's topic and its CMQ subscriptions and counts their messages, using the CMQ HTTP API. */
 final class Topic {
     static final String NAME = Queues.PREFIX + "news";
-    /** Gets what the failing endpoint did not take in the end. */
+    /** The dead-letter queue for messages that the failing endpoint never accepted. */
     static final String GIVEN_UP = Queues.PREFIX + "given-up";
 
     private static final Map<String, String> LEASE =
@@ -22,7 +22,10 @@ final class Topic {
         this.endpoint = endpoint;
     }
 
-    /** Makes all of it, and opens the endpoint. What there is of an earlier load is used again, and pushes to this one's endpoint. */
+    /**
+     * Creates the topic, queues and subscriptions, and opens the push endpoint. Those of an earlier load are reused and
+     * redirected to this load's endpoint.
+     */
     void create() throws Exception {
         endpoint.open();
         caller.make(cmq -> cmq.call("CreateTopic", Map.of("topicName", NAME)));
@@ -37,7 +40,10 @@ final class Topic {
         }
     }
 
-    /** An endpoint that has failed for long is to have all that waits within seconds, not after ever longer pauses. */
+    /**
+     * Returns the parameters of a push subscription. An endpoint that recovers from a long failure must receive its
+     * backlog within seconds, so it does not use exponential backoff.
+     */
     private Map<String, String> push(Subscription subscription) {
         var target = new HashMap<>(Map.of("protocol", "http", "endpoint", endpoint.addressOf(subscription)));
         target.put("notifyContentFormat", "SIMPLIFIED");
@@ -61,7 +67,7 @@ final class Topic {
         return Map.of("topicName", NAME, "subscriptionName", subscription.label());
     }
 
-    /** How many messages wait for all subscriptions together, but for the one whose endpoint takes none. */
+    /** Returns the number of pending messages across all subscriptions, excluding the one whose endpoint is failing. */
     long left() throws Exception {
         var left = messages("GetTopicAttributes", Map.of("topicName", NAME)) + Queues.messages(caller, GIVEN_UP);
         if (endpoint.isFailing()) {

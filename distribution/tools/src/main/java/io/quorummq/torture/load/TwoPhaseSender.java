@@ -12,8 +12,8 @@ import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 
 /**
- * Sends in branches of distributed transactions, and is their transaction manager: after an answer that did not come it asks which are
- * in doubt, or repeats what it asked for, until it is told how each has ended.
+ * A worker that sends in branches of distributed transactions and acts as their transaction manager. After a missing
+ * response, it queries the in-doubt branches or repeats the request, until it knows the outcome of each branch.
  */
 final class TwoPhaseSender implements Workers.Work {
     private static final int ALL = XAResource.TMSTARTRSCAN | XAResource.TMENDRSCAN;
@@ -32,7 +32,11 @@ final class TwoPhaseSender implements Workers.Work {
     private final Guests guests;
     private int sequence;
 
-    /** @param guests counts what had to be asked for once more */
+    /**
+     * Creates the worker.
+     *
+     * @param guests counts the retried requests
+     */
     TwoPhaseSender(
             String producer,
             List<XaLink> connections,
@@ -71,7 +75,10 @@ final class TwoPhaseSender implements Workers.Work {
         }
     }
 
-    /** A prepare that was given up may have come to the broker after its roll-back. */
+    /**
+     * Rolls back this producer's remaining in-doubt branches, because an abandoned prepare may have reached the broker
+     * after its rollback.
+     */
     private void rollBackTheRest() throws InterruptedException {
         for (var isDone = false; !isDone && !Thread.currentThread().isInterrupted(); ) {
             try {
@@ -132,7 +139,10 @@ final class TwoPhaseSender implements Workers.Work {
         }
     }
 
-    /** Goes on until it is known, also when the load is to end: a branch that is left prepared holds its messages for ever. */
+    /**
+     * Retries a commit or rollback until the outcome is known, even while the load is stopping, because a branch that
+     * is left prepared holds its messages forever.
+     */
     private boolean isEnded(BranchId xid, End end) throws InterruptedException {
         for (var isRepeated = false; !Thread.currentThread().isInterrupted(); isRepeated = true) {
             if (isRepeated) {

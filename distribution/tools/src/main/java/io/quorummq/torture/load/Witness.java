@@ -4,14 +4,14 @@ package io.quorummq.torture.load;
 import io.quorummq.torture.history.History;
 import java.util.function.LongSupplier;
 
-/** To whom clients tell what they were told and what they saw. */
+/** The recorders to which load clients report their operations, observations and failures. */
 record Witness(History history, Silences silences, LastFailures failures, LongSupplier nanoTime) {
-    /** By the clock of {@link Silences}. */
+    /** Returns the current time on the clock of {@link Silences}. */
     long now() {
         return nanoTime.getAsLong();
     }
 
-    /** Notes what a client was refused, or was cut off; says again that the thread was interrupted if that was it. */
+    /** Records a client's error or interruption, and restores the thread's interrupt status if it was interrupted. */
     void failed(String client, Exception failure) {
         if (failure instanceof InterruptedException) {
             Thread.currentThread().interrupt();

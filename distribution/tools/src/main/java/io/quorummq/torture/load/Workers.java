@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
-/** Threads that do the same kind of work until they are told to stop. */
+/** A group of threads that do the same kind of work until they are stopped. */
 final class Workers {
     private static final int FRAMES_SHOWN_MAX = 25;
 
@@ -22,16 +22,16 @@ final class Workers {
     private final ConcurrentLinkedQueue<String> deaths = new ConcurrentLinkedQueue<>();
 
     /**
-     * No workers yet.
+     * Creates an empty group.
      *
-     * @param stopMax a worker hangs that does not end by itself within this time
+     * @param stopMax a worker that does not stop within this time is considered to be hanging
      */
     Workers(LongSupplier nanoTime, Duration stopMax) {
         this.nanoTime = nanoTime;
         this.stopMax = stopMax;
     }
 
-    /** Starts a worker, which is to return soon after it {@linkplain #isStopped was stopped}. */
+    /** Starts a worker, which must return soon after it {@linkplain #isStopped is stopped}. */
     void start(String name, Work work) {
         var thread = new Thread(() -> guarded(name, work), "torture-" + name);
         thread.setDaemon(true);
@@ -45,22 +45,22 @@ final class Workers {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (Exception | Error e) {
-            // a failure of the broker does not end a client, so this one is a fault of ours that nobody may overlook
+            // Broker failures never end a client, so this is a bug in the load generator and must not go unnoticed.
             deaths.add("client " + name + " died: " + e + at(e.getStackTrace()));
         }
     }
 
-    /** Whether the workers are to end; true for a thread that was interrupted, too. */
+    /** Returns whether the workers should stop. Also returns true if the current thread has been interrupted. */
     boolean isStopped() {
         return stopped.getCount() == 0 || Thread.currentThread().isInterrupted();
     }
 
-    /** Waits; false if the workers are to end. */
+    /** Waits for the given time, and returns false if the workers should stop. */
     boolean pause(long nanos) throws InterruptedException {
         return nanos <= 0 ? !isStopped() : !stopped.await(nanos, TimeUnit.NANOSECONDS);
     }
 
-    /** Tells all to end after what they are doing, and waits for them. */
+    /** Tells all workers to stop after their current operations, and waits for them. */
     void stop() throws InterruptedException {
         stopped.countDown();
         join(stopMax);
@@ -74,7 +74,7 @@ final class Workers {
         requireNoDeaths();
     }
 
-    /** Waits until all have ended, but no longer than this. */
+    /** Waits up to the given time for all workers to finish. */
     void join(Duration max) throws InterruptedException {
         var end = nanoTime.getAsLong() + max.toNanos();
         for (var thread : threads) {
@@ -82,14 +82,14 @@ final class Workers {
         }
     }
 
-    /** Fails if a worker has ended by an exception. */
+    /** Fails if a worker has terminated with an exception. */
     void requireNoDeaths() {
         if (!deaths.isEmpty()) {
             throw new LoadFailure(String.join("\n", deaths));
         }
     }
 
-    /** Ends all at once, whatever they are doing. */
+    /** Stops all workers immediately by interrupting them. */
     void interrupt() {
         stopped.countDown();
         threads.forEach(Thread::interrupt);
@@ -102,7 +102,7 @@ final class Workers {
                 .collect(Collectors.joining());
     }
 
-    /** The life of a worker. */
+    /** The task that a worker runs. */
     interface Work {
         void run() throws Exception;
     }

@@ -8,7 +8,7 @@ import jakarta.jms.XASession;
 import org.apache.activemq.artemis.jms.client.ActiveMQXAConnectionFactory;
 import org.jspecify.annotations.Nullable;
 
-/** The connection and the session of one client that takes part in distributed transactions. */
+/** The connection and session of one client that takes part in distributed transactions. */
 final class XaLink implements AutoCloseable {
     private final Access access;
     private final ActiveMQXAConnectionFactory factory;
@@ -20,7 +20,7 @@ final class XaLink implements AutoCloseable {
         this.factory = new ActiveMQXAConnectionFactory(access.coreUri());
     }
 
-    /** The session, which is made if there is none. */
+    /** Returns the session, creating it if necessary. */
     XASession session() throws JMSException {
         var made = session;
         if (made == null) {
@@ -33,7 +33,10 @@ final class XaLink implements AutoCloseable {
         return made;
     }
 
-    /** The next session has a new connection: one that was refused something may still hold its branch. */
+    /**
+     * Closes the connection so that the next session uses a new one, because a connection that received an error may
+     * still hold its branch.
+     */
     void end() {
         var old = connection;
         connection = null;
@@ -42,7 +45,7 @@ final class XaLink implements AutoCloseable {
             try {
                 old.close();
             } catch (JMSException | RuntimeException e) {
-                // the connection is gone, which is what was wanted
+                // The connection is already gone, so there is nothing left to close.
             }
         }
     }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** The clients of all protocols of a cluster that is being broken, and what they tell of it. */
+/** The clients of all protocols that put a cluster under load during fault injection and record what they observe. */
 @NullMarked
 package io.quorummq.torture.load;
 

@@ -19,13 +19,16 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What is done to a node's disk really happens: it fills up, breaks, loses what was not fsynced, is slow. */
+/**
+ * Tests that the disk faults really take effect: a disk fills up, fails, loses data that was not fsynced, or becomes
+ * slow.
+ */
 @Tag("fault")
 final class NodeDiskIT {
     private static final Logger LOG = LoggerFactory.getLogger(NodeDiskIT.class);
     private static final int MEGABYTES = 64;
     private static final Duration SLOW = Duration.ofMillis(300);
-    /** Renames one file to another, and lives on for a moment. */
+    /** A Perl script that renames a file and then stays alive for a moment. */
     private static final String RENAME = "rename($ARGV[0], $ARGV[1]) or die; sleep 1";
 
     @TempDir
@@ -40,7 +43,10 @@ final class NodeDiskIT {
         Files.writeString(data.resolve("before"), "it");
     }
 
-    /** Says loudly what it means if it cannot; in CI it must, and whoever asks then fails. */
+    /**
+     * Returns whether the fault can be injected, and logs a prominent message if not. In CI it always returns true, so
+     * a missing prerequisite fails the test.
+     */
     private static boolean canBeBroken(Need need) {
         if (need.missing().isPresent() && !"true".equals(System.getenv("CI"))) {
             LOG.error("*** A fault test is SKIPPED: {} ***", need.missing().get());
@@ -131,7 +137,7 @@ final class NodeDiskIT {
         return NodeDisk.over(data, directory.resolve("disk.image"), MEGABYTES);
     }
 
-    /** Fsynced, with its name. */
+    /** Writes a file and fsyncs both the file and its directory. */
     private void write(String name) throws IOException {
         try (var file = FileChannel.open(data.resolve(name), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             file.write(ByteBuffer.wrap(new byte[] {1}));
@@ -146,7 +152,7 @@ final class NodeDiskIT {
         return run(sync, "dd", "if=/dev/zero", "of=" + in.resolve("log_inprogress_0"), "bs=1", "count=1", "conv=fsync");
     }
 
-    /** The exit code of a process that runs on such a disk. */
+    /** Runs a process with the fault library preloaded, and returns its exit code. */
     private static int run(NodeSync sync, String... words) throws Exception {
         var builder = new ProcessBuilder(words).redirectErrorStream(true);
         builder.redirectOutput(ProcessBuilder.Redirect.DISCARD).environment().putAll(sync.environment());

@@ -11,7 +11,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** With a shell in the place of a node, which ends with exit code 3 when it is asked to. */
+/** Tests process control with a shell in place of a node. The shell exits with code 3 when it is asked to stop. */
 final class NodeProcessTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
@@ -67,7 +67,7 @@ final class NodeProcessTest {
                 .until(() -> all.stream().noneMatch(pid -> ProcessHandle.of(pid).isPresent()));
     }
 
-    /** As the system tells it: T for a process that is stopped. */
+    /** Returns the process state that the kernel reports, which is T for a stopped process. */
     private String state() throws IOException {
         var status = Files.readString(Path.of("/proc/" + process.pid() + "/stat"));
         return status.substring(status.lastIndexOf(')') + 2).substring(0, 1);

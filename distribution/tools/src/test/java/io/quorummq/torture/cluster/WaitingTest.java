@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
-/** A slow machine is waited for, a dead one is not. */
+/** Tests that waiting continues on a slow machine but ends when there is no progress. */
 final class WaitingTest {
     private static final Duration MAX = Duration.ofSeconds(60);
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** Tests of how nodes and their disks are broken on this machine. */
+/** Tests of the fault injection into local nodes and their disks. */
 @NullMarked
 package io.quorummq.torture.cluster;
 

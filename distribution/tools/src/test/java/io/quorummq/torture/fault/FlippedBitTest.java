@@ -13,7 +13,10 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A wrong bit is where it matters, is one bit, and is known to be there until somebody writes to the file. */
+/**
+ * Tests that exactly one bit is flipped, in a position where it matters, and that the flip counts as present until the
+ * file is written.
+ */
 final class FlippedBitTest {
     private static final FileTime LONG_AGO = FileTime.from(Instant.parse("2026-01-02T03:04:05Z"));
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** Tests of what faults do to files. */
+/** Tests of the faults, including their effects on files. */
 @NullMarked
 package io.quorummq.torture.fault;
 

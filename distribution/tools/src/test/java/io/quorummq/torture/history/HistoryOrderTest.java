@@ -4,7 +4,7 @@ package io.quorummq.torture.history;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** When the checker requires the messages of a producer to arrive in order, and when it does not. */
+/** Tests when the checker requires a producer's messages to arrive in order, and when it does not. */
 final class HistoryOrderTest extends HistoryScenario {
     @Test
     void aConsumerThatIsAloneSeesEachProducersOrder() {
@@ -36,7 +36,7 @@ final class HistoryOrderTest extends HistoryScenario {
         assertBroken(Breach.DISORDERED, "a-1");
     }
 
-    /** Three messages, of which only the last one is acknowledged. */
+    /** Streams three messages, of which only the last is acknowledged. */
     private void stream(String producer) {
         for (var n = 0; n < 3; n++) {
             history.sending(message(producer + "-" + n));

@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** A history on a controlled clock, with the client operations and assertions that its tests share. */
+/**
+ * A base class with a history on a controlled clock, and the client operations and assertions that the history tests
+ * share.
+ */
 abstract class HistoryScenario {
     static final Duration LEASE = Duration.ofSeconds(30);
     static final Duration LONG = Duration.ofMinutes(10);
@@ -47,7 +50,7 @@ abstract class HistoryScenario {
         history.deleted(by, List.of(names));
     }
 
-    /** Received and deleted, and then once more. */
+    /** Receives and deletes each message, and then does so a second time. */
     void twice(String... names) {
         for (var name : names) {
             pull("x", name);
@@ -58,7 +61,7 @@ abstract class HistoryScenario {
         }
     }
 
-    /** Pushed one after the other, and all deleted. */
+    /** Pushes the messages to the client one after another, and then deletes all of them. */
     void take(String by, String... names) {
         for (var name : names) {
             push(by, name);
@@ -78,7 +81,7 @@ abstract class HistoryScenario {
         assertThat(verdict.isSound()).isTrue();
     }
 
-    /** Only this promise was broken, to exactly these messages. */
+    /** Asserts that only the given guarantee was violated, for exactly the given messages. */
     void assertBroken(Breach breach, String... beginnings) {
         var verdict = history.verdict();
         assertThat(verdict.breaches()).as(verdict.complaint()).containsOnlyKeys(breach);

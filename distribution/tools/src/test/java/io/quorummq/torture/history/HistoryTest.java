@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** For each promise a history that keeps it, however narrowly, and one that breaks it. */
+/** Tests each guarantee with a history that just satisfies it and one that violates it. */
 final class HistoryTest extends HistoryScenario {
     @Test
     void aMessageThatIsSentReceivedAndDeletedIsSound() {

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** What the judge promises: it condemns what is wrong, and only that. */
+/** Tests that the history checker reports every violation, and nothing else. */
 @NullMarked
 package io.quorummq.torture.history;
 

@@ -4,7 +4,7 @@ package io.quorummq.torture.load;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 
-/** A clock that moves only when it is told to. */
+/** A clock that moves only when it is advanced. */
 final class ManualClock implements LongSupplier {
     private long now = 1_000_000_000;
 

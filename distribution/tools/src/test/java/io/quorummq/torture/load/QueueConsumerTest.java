@@ -147,7 +147,10 @@ final class QueueConsumerTest {
         return new Received(MESSAGE, Body.of(MESSAGE, 100), "1", handle);
     }
 
-    /** Hands out a message each time, each after the lease of the one before, and then ends its consumer. */
+    /**
+     * A fake client that delivers one message per call, each after the previous lease has expired, and then stops its
+     * consumer.
+     */
     private static final class Client implements ReceivingClient, LetsLeasesEnd.Deleting {
         private static final Duration NEXT = Duration.ofSeconds(10);
 

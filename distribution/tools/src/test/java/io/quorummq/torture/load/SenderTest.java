@@ -119,7 +119,10 @@ final class SenderTest {
         new Sender("http.shared.s1", protocol, client, mix, 100, pace, workers, witness, random).run();
     }
 
-    /** Fails a few times, then works; ends its sender after so many sends that worked. */
+    /**
+     * A fake client that fails a few times and then succeeds. It stops its producer after the given number of
+     * successful sends.
+     */
     private static final class Client
             implements SendingClient, SendingClient.SideBySide, SendingClient.Streaming, SendingClient.Withdrawing {
         private final List<String> bodies = new ArrayList<>();

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** One message is published under the tag "red"; the history judges what each subscription gets of it. */
+/** Publishes one message with the tag "red" and checks how the history evaluates what each subscription receives. */
 final class SubscriptionTest {
     private static final Outlet RED = Outlet.topic(Topic.NAME, List.of("red"));
     private static final String MESSAGE = "http.news.s1-0";
@@ -75,7 +75,7 @@ final class SubscriptionTest {
         }
     }
 
-    /** Publishes once, and then ends its sender. */
+    /** A fake client that publishes once and then stops its producer. */
     private record Client(Workers workers) implements SendingClient {
         @Override
         public List<String> copiesOf(String producer) {
@@ -104,7 +104,7 @@ final class SubscriptionTest {
         public void close() {}
     }
 
-    /** Has what was published. */
+    /** A fake client that delivers the published message. */
     private record OneMessage() implements ReceivingClient {
         @Override
         public List<Received> receive() {

@@ -25,7 +25,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Artemis' client throws unchecked while it fails over; no later commit may take along what was half done then. */
+/**
+ * Tests that work left half done by an unchecked exception, which the Artemis client can throw during failover, is
+ * never included in a later commit.
+ */
 final class UncheckedFailureTest {
     private static final String QUEUE = "q";
     private static final String FAILING_OVER = "AMQ219061: Cannot send a packet while channel is failing over.";
@@ -106,7 +109,10 @@ final class UncheckedFailureTest {
         return bodies;
     }
 
-    /** Its sessions throw in place of some calls, each named by its method and its text, if it has one. */
+    /**
+     * A connection factory whose sessions throw instead of executing selected calls. A call is identified by its method
+     * name and its text argument, if any.
+     */
     @SuppressWarnings("serial")
     private static final class FailingFactory extends ActiveMQConnectionFactory {
         private volatile Predicate<String> failing = any -> false;

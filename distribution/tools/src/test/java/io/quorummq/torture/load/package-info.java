@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/** Tests of the clients that load a cluster which is being broken. */
+/** Tests of the clients that put a cluster under load during fault injection. */
 @NullMarked
 package io.quorummq.torture.load;
 

@@ -57,7 +57,7 @@ final class ArchitectureTest {
     }
 
     @Test
-    void modulesKnowOnlyThoseBelowThem() {
+    void modulesDependOnlyOnLowerModules() {
         noClasses()
                 .that()
                 .resideInAPackage("io.quorummq.core..")
@@ -86,7 +86,7 @@ final class ArchitectureTest {
 
     /** The three layers are the running node, the load and fault-injection tools, and the CLI on top of both. */
     @Test
-    void aNodeKnowsNoToolAndNeitherKnowsTheCommandLine() {
+    void nodeDoesNotDependOnToolsAndNeitherDependsOnCli() {
         String[] node = {"io.quorummq.node..", "io.quorummq.admin..", "io.quorummq.cluster..", "io.quorummq.config.."};
         String[] tools = {
             "io.quorummq.bench..",
@@ -113,7 +113,7 @@ final class ArchitectureTest {
     }
 
     @Test
-    void theEngineOfArtemisIsKnownInTwoPlacesOnly() {
+    void artemisServerClassesAreUsedInTwoPackagesOnly() {
         noClasses()
                 .that()
                 .resideOutsideOfPackages("io.quorummq.core.artemis..", "io.quorummq.replication.artemis..")
@@ -124,7 +124,7 @@ final class ArchitectureTest {
     }
 
     @Test
-    void theRulesOfTheCoreNeedNothingButTheJdk() {
+    void coreRulesDependOnlyOnJdk() {
         classes()
                 .that()
                 .resideInAPackage("io.quorummq.core..")
@@ -148,7 +148,7 @@ final class ArchitectureTest {
 
     /** The engine is assembled from its subpackages, and none of them may depend on the engine package itself. */
     @Test
-    void thePackagesOfTheEngineKnowDownwardOnly() {
+    void enginePackagesDependOnlyDownward() {
         slices().matching("io.quorummq.core.artemis.(*)..")
                 .should()
                 .beFreeOfCycles()
@@ -167,7 +167,7 @@ final class ArchitectureTest {
      * them.
      */
     @Test
-    void theRigOfFaultsKnowsDownwardOnly() {
+    void torturePackagesDependOnlyDownward() {
         noClasses()
                 .that()
                 .resideInAPackage("io.quorummq.torture.cluster..")
@@ -186,7 +186,7 @@ final class ArchitectureTest {
 
     /** A protocol parses requests and writes responses. In between, both are plain data. */
     @Test
-    void requestsKnowNoProtocol() {
+    void requestPackageDoesNotDependOnProtocols() {
         noClasses()
                 .that()
                 .resideInAPackage("io.quorummq.rest.request..")
@@ -202,7 +202,7 @@ final class ArchitectureTest {
     }
 
     @Test
-    void jaxRsIsKnownToTheHttpServersOnly() {
+    void onlyHttpServersDependOnJaxRs() {
         noClasses()
                 .that()
                 .resideOutsideOfPackages("io.quorummq.rest.http..", "io.quorummq.admin..")
@@ -213,7 +213,7 @@ final class ArchitectureTest {
     }
 
     @Test
-    void theJmsAdapterKnowsOnlyQpidAndJms() {
+    void jmsAdapterDependsOnlyOnQpidAndJms() {
         classes()
                 .that()
                 .resideInAPackage("io.quorummq.jms..")

@@ -17,7 +17,7 @@ final class MainTest {
             Main.commandLine().setOut(new PrintWriter(out, true)).setErr(new PrintWriter(err, true));
 
     @Test
-    void everyCommandAndSubCommandExplainsItself() {
+    void everyCommandAndSubcommandHasHelpText() {
         explain(line, "quorummq");
     }
 
@@ -35,7 +35,7 @@ final class MainTest {
     }
 
     @Test
-    void theCommandsAreThoseOfTheDocumentation() {
+    void commandsMatchDocumentation() {
         assertThat(line.getSubcommands())
                 .containsOnlyKeys(
                         "run",
@@ -73,7 +73,7 @@ final class MainTest {
     }
 
     @Test
-    void withoutACommandTheUsageIsWrong() {
+    void missingCommandIsUsageError() {
         assertThat(line.execute()).isEqualTo(2);
         assertThat(err.toString()).contains("quorummq: missing command").contains("--help");
     }
@@ -87,19 +87,19 @@ final class MainTest {
         help queue sett       | 'quorummq queue' has no command sett (did you mean set?); allowed:
         queue set q maxMsgSize | maxMsgSize has no value; expected: maxMsgSize=VALUE
         """)
-    void aWordThatIsNoneIsToldWithWhatWasMeant(String words, String told) {
+    void reportsUnknownArgumentWithSuggestion(String words, String told) {
         assertThat(line.execute(words.split(" "))).isEqualTo(2);
         assertThat(err.toString()).startsWith("quorummq: " + told);
     }
 
     @Test
-    void helpFollowsAllWordsOfACommand() {
+    void helpAcceptsSubcommandPath() {
         assertThat(line.execute("help", "queue", "set")).isZero();
         assertThat(out.toString()).startsWith("Usage: quorummq queue set");
     }
 
     @Test
-    void theCompletionScriptKnowsTheCommands() {
+    void completionScriptContainsCommandsAndOptions() {
         assertThat(line.execute("completion")).isZero();
         assertThat(out.toString()).startsWith("#!").contains("credential").contains("--port-offset");
     }

@@ -15,7 +15,7 @@ final class OneMessageTest {
     private static final Pattern FILE = Pattern.compile("`([a-z-]+/[^`\\s]+\\.java)`");
 
     @Test
-    void everyFileThatThePageNamesExists() throws Exception {
+    void everyReferencedFileExists() throws Exception {
         var page = Files.readString(REPOSITORY.resolve("docs/one-message.md"));
 
         var named = FILE.matcher(page)

@@ -19,7 +19,7 @@ final class ArchitectureTest {
             .importPackages("io.quorummq.rest");
 
     @Test
-    void theBridgeDoesNotKnowArtemis() {
+    void bridgeDoesNotDependOnArtemis() {
         // CmqBridge is exempt because it only carries settings and must be a plugin that broker.xml can name.
         noClasses()
                 .that()
@@ -31,7 +31,7 @@ final class ArchitectureTest {
     }
 
     @Test
-    void onlyWhatServesAndPushesOverHttpKnowsJaxRsAndJetty() {
+    void onlyHttpAndPushPackagesDependOnJaxRsAndJetty() {
         noClasses()
                 .that()
                 .resideOutsideOfPackages("io.quorummq.rest.http", "io.quorummq.rest.push")
@@ -42,7 +42,7 @@ final class ArchitectureTest {
     }
 
     @Test
-    void actionsDoNotKnowHttpAndThereAreNoCycles() {
+    void actionsDoNotDependOnHttpAndPackagesHaveNoCycles() {
         noClasses()
                 .that()
                 .resideInAPackage("io.quorummq.rest.action..")
@@ -54,7 +54,7 @@ final class ArchitectureTest {
     }
 
     @Test
-    void timeAndChanceComeInThroughConstructors() {
+    void clocksAndRandomnessAreInjected() {
         noClasses().should().callMethod(Instant.class, "now").check(CLASSES);
         noClasses().should().callMethod(System.class, "currentTimeMillis").check(CLASSES);
         noClasses().should().callMethod(Math.class, "random").check(CLASSES);

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class PluginPropertiesTest {
     @Test
-    void blankPropertiesAreAsIfNotSet() {
+    void blankPropertiesAreTreatedAsUnset() {
         var read = new PluginProperties(getClass(), Map.of("text", " ", "number", "", "flag", " ", "list", " , "));
 
         assertThat(read.text("text")).isEmpty();
@@ -22,7 +22,7 @@ class PluginPropertiesTest {
     }
 
     @Test
-    void bothBoundsAreAllowedAndNothingBeyond() {
+    void rangeBoundsAreInclusive() {
         var read = new PluginProperties(getClass(), Map.of("least", " 1 ", "most", "9", "less", "0", "more", "10"));
 
         assertThat(read.number("least", 5, 1, 9)).isEqualTo(1);
@@ -34,7 +34,7 @@ class PluginPropertiesTest {
     }
 
     @Test
-    void whatWasNeverAskedForIsRefused() {
+    void rejectsUnknownProperty() {
         var read = new PluginProperties(getClass(), Map.of("prot", "1"));
         read.integer("port", 1, 1, 9);
 

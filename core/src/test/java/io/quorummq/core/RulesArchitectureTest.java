@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
  */
 final class RulesArchitectureTest {
     @Test
-    void theRulesOfQueuesKnowTopicsAndCoresOwnValuesAlone() {
+    void queueRulesDependOnlyOnTopicsAndCoreValueTypes() {
         requireOnly(
                 "io.quorummq.core.queue",
                 "io.quorummq.core.topic",
@@ -23,7 +23,7 @@ final class RulesArchitectureTest {
     }
 
     @Test
-    void theRulesOfTopicsKnowCoresOwnValuesAlone() {
+    void topicRulesDependOnlyOnCoreValueTypes() {
         requireOnly("io.quorummq.core.topic");
     }
 

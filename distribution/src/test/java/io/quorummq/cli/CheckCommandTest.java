@@ -80,7 +80,7 @@ final class CheckCommandTest {
     }
 
     @Test
-    void anInstanceOfArtemisIsTakenOverAsItIs() throws IOException {
+    void migratesArtemisInstanceWithoutModifyingIt() throws IOException {
         var before = contents(old);
         assertThat(run("check", old.toString())).as(out.toString()).isZero();
         assertThat(out.toString())
@@ -114,7 +114,7 @@ final class CheckCommandTest {
     }
 
     @Test
-    void theConfigurationOfAnInstanceMayBeALink() throws IOException {
+    void followsSymbolicLinkToConfigurationDirectory() throws IOException {
         Files.move(old.resolve("etc"), directory.resolve("elsewhere"));
         Files.createSymbolicLink(old.resolve("etc"), directory.resolve("elsewhere"));
         var home = directory.resolve("new");
@@ -128,7 +128,7 @@ final class CheckCommandTest {
     }
 
     @Test
-    void everyFaultOfAHomeIsNamedAndNothingIsWritten() throws IOException {
+    void reportsEveryErrorWithoutWritingFiles() throws IOException {
         var home = directory.resolve("home");
         assertThat(run("create", home.toString())).isZero();
         var file = home.resolve("etc/broker.xml");
@@ -156,7 +156,7 @@ final class CheckCommandTest {
     }
 
     @Test
-    void whatIsNoInstanceIsRefusedBeforeAnythingIsMade() {
+    void rejectsInvalidSourceInstanceBeforeCreatingFiles() {
         var place = directory.resolve("new");
 
         assertThat(run("create", place.toString(), "--from", directory.toString()))

@@ -49,7 +49,7 @@ final class ClassArchiveTest {
     }
 
     @Test
-    void itTakesThePlaceOfThatOfEarlierJars() throws Exception {
+    void newArchiveReplacesArchiveOfOlderJars() throws Exception {
         var outdated = Files.writeString(lib.resolve("classes-17.0.1-1.jsa"), "of other jars");
         var ofAnotherJava = Files.writeString(lib.resolve("classes-21.0.1-1.jsa"), "in use perhaps");
 
@@ -62,7 +62,7 @@ final class ClassArchiveTest {
     }
 
     @Test
-    void commandsThatCallANodeHaveTheirOwnAndOnlyTheJarsTheyNeed() throws Exception {
+    void clientCommandsUseSeparateArchiveAndMinimalClassPath() throws Exception {
         Files.writeString(lib.resolve("picocli-1.jar"), "needed");
 
         var made = Path.of(launch("class-archive", "--client"));
@@ -77,7 +77,7 @@ final class ClassArchiveTest {
     }
 
     @Test
-    void whoeverAsksForHelpGetsIt() throws Exception {
+    void helpOptionShowsHelpInsteadOfBuildingArchive() throws Exception {
         assertThat(launch("class-archive", "--help")).endsWith("io.quorummq.Main class-archive --help");
         assertThat(lib).isDirectoryNotContaining("glob:**.jsa");
     }

@@ -21,13 +21,13 @@ final class ClientAddressTest {
         "0.0.0.0,   false, false, tcp://127.0.0.1:7",
         "::1,       false, true,  amqp://[::1]:7"
     })
-    void anAcceptorIsWrittenAsItsClientsTakeIt(String host, boolean isTls, boolean isAmqpAlone, String address) {
+    void formatsAcceptorWithSchemeThatClientsExpect(String host, boolean isTls, boolean isAmqpAlone, String address) {
         assertThat(ClientAddress.of(new Acceptor("a", host, 7, isTls, isAmqpAlone)))
                 .isEqualTo(address);
     }
 
     @Test
-    void stompAndMqttHaveTheirOwnSchemes() {
+    void stompAndMqttUseTheirOwnSchemes() {
         assertThat(ClientAddress.of(new Acceptor("a", "0.0.0.0", 7, false, false), "STOMP"))
                 .isEqualTo("stomp://127.0.0.1:7");
         assertThat(ClientAddress.of(new Acceptor("a", "node1", 7, true, false), "MQTT"))
@@ -35,13 +35,13 @@ final class ClientAddressTest {
     }
 
     @Test
-    void anEndpointOnAllAddressesIsWrittenAsOneThatCanBeCalled() {
+    void formatsWildcardEndpointAsLoopback() {
         assertThat(ClientAddress.of(URI.create("http://0.0.0.0:8080"))).isEqualTo("http://127.0.0.1:8080");
         assertThat(ClientAddress.of(URI.create("https://[::1]:8080"))).isEqualTo("https://[::1]:8080");
     }
 
     @Test
-    void aPathWithBlanksIsOneWordForTheShell() {
+    void quotesPathWithSpacesForShell() {
         assertThat(ShellWord.of(Path.of("/srv/queue-1/bin"))).isEqualTo("/srv/queue-1/bin");
         assertThat(ShellWord.of(Path.of("/srv/it's mine"))).isEqualTo("'/srv/it'\\''s mine'");
     }

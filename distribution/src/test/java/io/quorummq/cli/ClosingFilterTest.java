@@ -18,7 +18,7 @@ final class ClosingFilterTest {
     private final DefaultConfiguration configuration = new DefaultConfiguration();
 
     @Test
-    void onlyWhatIsSaidOfAClosedServerIsKeptBack() {
+    void suppressesOnlyErrorsAboutClosedServer() {
         ClosingFilter.addTo(configuration);
 
         var ratis = configuration.getLoggerConfig("org.apache.ratis.server.RaftServer$Division");
@@ -29,7 +29,7 @@ final class ClosingFilterTest {
     }
 
     @Test
-    void aLoggerThatTheHomeHasSetKeepsItsLevel() {
+    void preservesLoggerConfiguredByInstance() {
         var own = new LoggerConfig("org.apache.ratis", Level.FATAL, true);
         configuration.addLogger("org.apache.ratis", own);
 

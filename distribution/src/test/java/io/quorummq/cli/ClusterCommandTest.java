@@ -89,7 +89,7 @@ final class ClusterCommandTest {
     }
 
     @Test
-    void statusIsATableForPeople() {
+    void statusPrintsHumanReadableTable() {
         nodes.at(N1, request -> status(replica("n1", "leader", 0), replica("n2", "follower", 1234)));
 
         assertThat(run("cluster", "status")).isZero();
@@ -116,7 +116,7 @@ final class ClusterCommandTest {
             n1 | 3 | 3 |  1 | not possible to a version below level 3
                | 1 | 3 | -1 | not known while nobody leads
             """)
-    void statusSaysWhetherOneCanGoBack(String leader, int inForce, int ofFirst, int ofSecond, String words) {
+    void statusShowsWhetherDowngradeIsPossible(String leader, int inForce, int ofFirst, int ofSecond, String words) {
         var replicas = List.of(
                 new ReplicaStatus("n1", "u", "h:1", "leader", 5, 6, 0, 0, null, "ok", ofFirst),
                 new ReplicaStatus("n2", "v", "h:2", "follower", 5, 6, 0, 0, null, "ok", ofSecond));
@@ -129,7 +129,7 @@ final class ClusterCommandTest {
     }
 
     @Test
-    void statusAsJsonIsWhatTheClusterAnswered() {
+    void statusWithJsonPrintsClusterResponse() {
         nodes.at(N1, request -> status(replica("n1", "leader", 0)));
 
         run("cluster", "status", "--json");
@@ -139,7 +139,7 @@ final class ClusterCommandTest {
     }
 
     @Test
-    void aClusterThatNobodyLeadsIsExitCodeOne() {
+    void statusExitsWithOneWhenThereIsNoLeader() {
         var shard = new ShardStatus("0", null, 7, List.of(replica("n1", "follower", 0)));
         nodes.at(N1, request -> new ClusterStatus("c", List.of(shard), List.of(), 1).bytes());
 
@@ -149,7 +149,7 @@ final class ClusterCommandTest {
     }
 
     @Test
-    void nobodyThereIsOneLineAndExitCodeOne() {
+    void unreachableClusterPrintsOneLineAndExitsWithOne() {
         assertThat(run("cluster", "status")).isEqualTo(1);
         assertThat(err.toString().lines())
                 .singleElement()
@@ -158,13 +158,13 @@ final class ClusterCommandTest {
     }
 
     @Test
-    void aWrongHomeIsExitCodeTwo() {
+    void invalidInstanceDirectoryExitsWithTwo() {
         assertThat(run(new String[] {"cluster", "status"}, directory.resolve("none")))
                 .isEqualTo(2);
     }
 
     @Test
-    void aNodeIsAddedWithItsInstance() {
+    void addAdmitsNodeAndCreatesItsInstanceDirectory() {
         nodes.at(
                 N1,
                 request -> new Admitted("n3", NEW, NodeAddress.of(request.argument(ClusterRequest.ADDRESS))).bytes());
@@ -183,14 +183,14 @@ final class ClusterCommandTest {
     }
 
     @Test
-    void aNodeThatIsThereIsNotAdded() {
+    void addRejectsExistingNode() {
         assertThat(run("cluster", "add", "n2=127.0.0.1:7409")).isEqualTo(2);
         assertThat(err.toString()).contains("node n2 already exists", "quorummq cluster replace n2");
         assertThat(nodes.requests()).isEmpty();
     }
 
     @Test
-    void aRefusalLeavesTheFileAsItWas() {
+    void rejectedAddLeavesClusterConfigurationUnchanged() {
         nodes.at(N1, request -> {
             throw new PeerRefusal("another change of members is under way");
         });
@@ -202,7 +202,7 @@ final class ClusterCommandTest {
     }
 
     @Test
-    void replaceWaitsUntilTheNewMemberHasCaughtUp() {
+    void replaceWaitsUntilNewMemberHasCaughtUp() {
         var answers = new ArrayDeque<>(List.of(
                 status(replica("n1", "leader", 0), replica("n2", "follower", 0)),
                 status(joined("joining", -1, "fetches a snapshot")),
@@ -225,7 +225,7 @@ final class ClusterCommandTest {
     }
 
     @Test
-    void replaceGivesUpWaitingWhenItsTimeIsOver() {
+    void replaceStopsWaitingAfterTimeout() {
         var answers = new ArrayDeque<>(List.of(status(replica("n1", "leader", 0))));
         nodes.at(N1, request -> answer(request, answers));
 
@@ -238,13 +238,13 @@ final class ClusterCommandTest {
     }
 
     @Test
-    void anUnknownNodeIsNotReplaced() {
+    void replaceRejectsUnknownNode() {
         assertThat(run("cluster", "replace", "n9")).isEqualTo(2);
         assertThat(err.toString()).contains("there is no node n9; allowed: one of n1, n2");
     }
 
     @Test
-    void removeAndTransferNameTheirNode() {
+    void removeAndTransferSendNodeId() {
         nodes.at(N1, request -> DONE);
 
         assertThat(run("cluster", "transfer", "n2")).isZero();
@@ -258,7 +258,7 @@ final class ClusterCommandTest {
     }
 
     @Test
-    void aTransferToANodeThatCannotServeFailsAndIsNotAskedForAgain() {
+    void transferToNodeThatCannotServeFailsWithoutRetry() {
         nodes.at(N1, request -> new Transferred("n2 was elected and could not serve").bytes())
                 .at(new NodeAddress("127.0.0.1", 7401), request -> DONE);
 
@@ -269,7 +269,7 @@ final class ClusterCommandTest {
     }
 
     @Test
-    void verifyIsZeroOnlyIfAllAgree() {
+    void verifyExitsWithZeroOnlyIfReplicasAgree() {
         nodes.at(N1, request -> report(true).bytes());
         assertThat(run("cluster", "verify")).isZero();
         assertThat(out.toString()).contains("shard 0 at index 9", "all replicas agree");
@@ -280,7 +280,7 @@ final class ClusterCommandTest {
     }
 
     @Test
-    void credentialsAreInTheFileBeforeTheFirstStart() {
+    void credentialCommandsUseFileBeforeFirstStart() {
         assertThat(run("credential", "add", "jms")).isZero();
         assertThat(run("credential", "list")).isZero();
 
@@ -289,7 +289,7 @@ final class ClusterCommandTest {
     }
 
     @Test
-    void credentialsAreInTheClusterFromTheFirstStartOn() {
+    void credentialCommandsUseClusterAfterFirstStart() {
         new IdentityFiles(home.data())
                 .write(new MemberIdentity(new UUID(1, 1), "n1", NEW, MemberIdentity.State.MEMBER, Map.of()));
         nodes.at(N1, request -> switch (request.command()) {
@@ -308,7 +308,7 @@ final class ClusterCommandTest {
     }
 
     @Test
-    void rolesAreGivenOnceTheConfigurationHasPermissions() throws IOException {
+    void assigningRolesRequiresSecuritySettings() throws IOException {
         assertThat(run("credential", "add", "jms", "--secret-key=k", "--role=amq"))
                 .isEqualTo(2);
         assertThat(err.toString()).contains("broker.xml has no <security-settings>");
@@ -336,7 +336,7 @@ final class ClusterCommandTest {
     }
 
     @Test
-    void aThirdKeyIsRefusedUntilTheOldestIsRemoved() {
+    void rejectsThirdKeyUntilOlderKeyIsRemoved() {
         assertThat(run("credential", "set", "AKIDseed", "--secret-key=second")).isZero();
         assertThat(run("credential", "set", "AKIDseed", "--new-key")).isEqualTo(2);
         assertThat(err.toString()).contains("already has two keys");
@@ -349,7 +349,7 @@ final class ClusterCommandTest {
     }
 
     @Test
-    void rolesAreNeverAskedOfANodeThatWouldPassThemOver() {
+    void sendsRolesOnlyInCommandsThatOlderNodesReject() {
         new IdentityFiles(home.data())
                 .write(new MemberIdentity(new UUID(1, 1), "n1", NEW, MemberIdentity.State.MEMBER, Map.of()));
         nodes.at(N1, request -> DONE);

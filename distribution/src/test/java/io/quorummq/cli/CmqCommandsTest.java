@@ -46,7 +46,7 @@ class CmqCommandsTest {
     private Path directory = Path.of("");
 
     @Test
-    void queueListPrintsEveryPageOfAnOlderNode() {
+    void queueListPrintsAllPagesFromOlderNode() {
         try (var server = new CmqServerDouble(call -> !"ListQueue".equals(call.get("Action"))
                 ? "{\"code\":4000,\"message\":\"(10430)no such action\"}"
                 : OK + ",\"totalCount\":51,\"queueList\":["
@@ -65,7 +65,7 @@ class CmqCommandsTest {
     }
 
     @Test
-    void queueListAsJsonIsOneArray() {
+    void queueListWithJsonPrintsOneArray() {
         try (var server = CmqServerDouble.answering(
                 OK + ",\"totalCount\":1,\"queueList\":[{\"queueId\":\"queue-1\",\"queueName\":\"a\"}]}")) {
             run(server, ENVIRONMENT, "", "queue", "list", "--json");
@@ -103,7 +103,7 @@ class CmqCommandsTest {
         7777800 | in 90 d
         7783200 | in 90 d 2 h
         """)
-    void queueShowSaysWhenTheNextDelayedMessageIsDue(long seconds, String when) {
+    void queueShowPrintsDueTimeOfNextDelayedMessage(long seconds, String when) {
         var due = NOON.plusSeconds(seconds);
         try (var server = CmqServerDouble.answering(OK + ",\"nextDelayedTime\":" + due.getEpochSecond() + "}")) {
             run(server, ENVIRONMENT, "", "queue", "show", "orders");
@@ -118,7 +118,7 @@ class CmqCommandsTest {
     }
 
     @Test
-    void queueShowSaysNothingOfDelayedMessagesWhenThereAreNone() {
+    void queueShowOmitsDueTimeWithoutDelayedMessages() {
         try (var server = CmqServerDouble.answering(OK + ",\"nextDelayedTime\":0}")) {
             run(server, ENVIRONMENT, "", "queue", "show", "orders");
 
@@ -127,7 +127,7 @@ class CmqCommandsTest {
     }
 
     @Test
-    void queueCreateSendsItsAttributesAndPrintsTheId() {
+    void queueCreateSendsAttributesAndPrintsId() {
         try (var server = CmqServerDouble.answering(OK + ",\"queueId\":\"queue-abc\"}")) {
             int code =
                     run(server, ENVIRONMENT, "", "queue", "create", "orders", "visibilityTimeout=5", "maxMsgSize=2048");
@@ -143,7 +143,7 @@ class CmqCommandsTest {
     }
 
     @Test
-    void attributesAreKnownInAnyLetterCaseAndOthersAreRefusedBeforeAnythingIsDone() {
+    void acceptsAttributesCaseInsensitivelyAndRejectsUnknownOnes() {
         try (var server = CmqServerDouble.answering(OK + ",\"queueId\":\"queue-abc\"}")) {
             assertThat(run(server, ENVIRONMENT, "", "queue", "create", "vt", "visibilitytimeout=5"))
                     .isZero();
@@ -162,7 +162,7 @@ class CmqCommandsTest {
     }
 
     @Test
-    void queueShowTellsLimitsThatNobodySet() {
+    void queueShowPrintsNoneForUnsetLimits() {
         try (var server = CmqServerDouble.answering(
                 OK + ",\"maxMsgSize\":2147483647,\"rewindSeconds\":0,\"unlimited\":[\"maxMsgSize\"]}")) {
             run(server, ENVIRONMENT, "", "queue", "show", "orders");
@@ -172,7 +172,7 @@ class CmqCommandsTest {
     }
 
     @Test
-    void queueSetTakesAttributesAway() {
+    void queueSetRemovesAttributes() {
         try (var server = CmqServerDouble.answering(OK + ",\"tooOldMsgNum\":0}")) {
             assertThat(run(server, ENVIRONMENT, "", "queue", "set", "q", "deadLetterPolicy=", "maxMsgSize=none"))
                     .isZero();
@@ -197,7 +197,7 @@ class CmqCommandsTest {
     }
 
     @Test
-    void queueSetAsksBeforeMessagesAreTooOld() {
+    void queueSetAsksForConfirmationBeforeExpiringMessages() {
         try (var server = CmqServerDouble.answering(OK + ",\"tooOldMsgNum\":12}")) {
             consent = Optional.of(false);
             assertThat(run(server, ENVIRONMENT, "", "queue", "set", "q", "msgRetentionSeconds=60"))
@@ -219,7 +219,7 @@ class CmqCommandsTest {
     }
 
     @Test
-    void aScriptIsToldWhatItsChangeCostsAndGoesOnAlsoWithAnOlderServer() {
+    void nonInteractiveQueueSetWarnsAndProceedsEvenOnOlderServer() {
         try (var server = CmqServerDouble.answering(
                 OK + ",\"tooOldMsgNum\":10000,\"deadLetterPolicy\":\"{\\\"maxTimeToLive\\\":300}\"}")) {
             assertThat(run(server, ENVIRONMENT, "", "queue", "set", "q", "maxTimeToLive=300"))
@@ -252,7 +252,7 @@ class CmqCommandsTest {
     }
 
     @Test
-    void sendTakesItsBodyFromTheArgumentOrStandardInput() {
+    void sendReadsBodyFromArgumentOrStandardInput() {
         try (var server = CmqServerDouble.answering(OK + ",\"msgId\":\"9\"}")) {
             run(server, ENVIRONMENT, "", "send", "q", "hello", "--delay", "4");
             run(server, ENVIRONMENT, "grüße\n\r\n", "send", "q", "-");
@@ -269,7 +269,7 @@ class CmqCommandsTest {
     }
 
     @Test
-    void receivePrintsThenDeletesWhatItGot() {
+    void receivePrintsMessagesAndThenDeletesThem() {
         try (var server = new CmqServerDouble(CmqCommandsTest::twoMessages)) {
             int code = run(server, ENVIRONMENT, "", "receive", "q", "--max", "20", "--wait", "2", "--delete");
 
@@ -284,7 +284,7 @@ class CmqCommandsTest {
     }
 
     @Test
-    void aReceivedMessageAsJsonHasItsHandle() {
+    void receiveWithJsonIncludesReceiptHandle() {
         try (var server = new CmqServerDouble(CmqCommandsTest::twoMessages)) {
             run(server, ENVIRONMENT, "", "receive", "q", "--max", "2", "--wait", "1", "--json");
 
@@ -294,7 +294,7 @@ class CmqCommandsTest {
     }
 
     @Test
-    void aDeadLetterSaysWhereItComesFrom() {
+    void receiveShowsSourceOfDeadLetter() {
         var answer =
                 "{\"code\":0,\"message\":\"\",\"requestId\":\"1\",\"msgInfoList\":[{\"msgBody\":\"poison\",\"msgId\":\"1\",\"receiptHandle\":\"h\",\"deadLetterSourceQueue\":\"orders\",\"deadLetterReason\":\"received"
                         + " 5 times\"}]}";
@@ -310,7 +310,7 @@ class CmqCommandsTest {
     }
 
     @Test
-    void aRefusalIsOneLineOnStderrAndExitCodeOne() {
+    void errorResponsePrintsOneLineOnStderrAndExitsWithOne() {
         try (var server = CmqServerDouble.answering(
                 "{\"code\":4440,\"message\":\"(10100)queue is not existed, or deleted\",\"requestId\":\"5\"}")) {
             int code = run(server, ENVIRONMENT, "", "queue", "show", "gone");
@@ -324,7 +324,7 @@ class CmqCommandsTest {
     }
 
     @Test
-    void aNodeThatIsNotThereIsNamedWithExitCodeOne() {
+    void unreachableNodeIsReportedWithExitCodeOne() {
         int code = run("http://127.0.0.1:1", ENVIRONMENT, "", "queue", "list");
 
         assertThat(code).isEqualTo(1);
@@ -332,7 +332,7 @@ class CmqCommandsTest {
     }
 
     @Test
-    void aWrongOptionIsExitCodeTwo() {
+    void invalidOptionExitsWithTwo() {
         assertThat(run("http://127.0.0.1:1", ENVIRONMENT, "", "receive", "q", "--wait", "31"))
                 .isEqualTo(2);
         assertThat(err.toString()).contains("--wait=31, allowed: 0 to 30");
@@ -344,7 +344,7 @@ class CmqCommandsTest {
     }
 
     @Test
-    void theCredentialComesFromTheNamedHomeThenTheEnvironmentThenTheDefaultHome() throws IOException {
+    void resolvesCredentialFromHomeOptionThenEnvironmentThenDefault() throws IOException {
         try (var server = CmqServerDouble.answering(OK + ",\"totalCount\":0,\"queueList\":[]}")) {
             assertThat(run(server, Map.of(), "", "queue", "list")).isEqualTo(2);
             assertThat(err.toString()).contains("QUORUMMQ_SECRET_ID").contains("--home");

@@ -46,7 +46,7 @@ final class DefinitionsTest {
 
     @Test
     @Tag("slow")
-    void anotherClusterBecomesTheSameWithoutMessages(@TempDir Path directory) throws IOException {
+    void importReproducesDefinitionsWithoutMessages(@TempDir Path directory) throws IOException {
         var file = Files.writeString(directory.resolve("first.json"), "anybody could read this")
                 .toString();
         try (var first = new TestNode(directory.resolve("first"), xml -> xml.replace("</core>", PERMISSIONS))) {
@@ -87,7 +87,7 @@ final class DefinitionsTest {
     }
 
     @Test
-    void aUserWhoWasNeverGivenRolesDoesNotBecomeAnAdministrator(@TempDir Path directory) throws IOException {
+    void userWithoutRolesIsNotImportedAsAdministrator(@TempDir Path directory) throws IOException {
         shell.out("credential add early");
         var exported = shell.out("definitions export");
 
@@ -144,7 +144,7 @@ final class DefinitionsTest {
         users  | {'secretId':'a','secretKey':unquotedKey}           | unquoted text
         queus  | {}                                                 | unknown member 'queus'
         """)
-    void oneFaultIsNamedWithItsLineAndNothingChanges(String section, String entries, String told) {
+    void reportsErrorWithLineNumberAndChangesNothing(String section, String entries, String told) {
         var outcome = importing(shell, "'topics':[{'topicName':'good'}],\n'" + section + "':[" + entries + "]")
                 .ended(2, "definitions import -");
 
@@ -153,7 +153,7 @@ final class DefinitionsTest {
     }
 
     @Test
-    void onlyThisFormatIsReadHoweverItWasSaved(@TempDir Path directory) throws IOException {
+    void readsSupportedFormatInAnyEncodingAndRejectsOthers(@TempDir Path directory) throws IOException {
         var file = Files.writeString(
                 directory.resolve("saved.json"),
                 "// ours\r\n{\"format\":1,\"queues\":[{\"queueName\":\"süß\"},]}\r\n",
@@ -168,7 +168,7 @@ final class DefinitionsTest {
     }
 
     @Test
-    void whatIsNotNamedStays() {
+    void importPreservesObjectsAndAttributesNotInFile() {
         shell.out("queue create tuned visibilityTimeout=7 maxMsgSize=2048");
         shell.out("topic create tuned");
         shell.out("subscription create tuned s tuned filterTag=a");
@@ -185,7 +185,7 @@ final class DefinitionsTest {
     }
 
     @Test
-    void aSubscriptionThatSignsIsNotMadeWithoutItsKey() {
+    void rejectsSignedSubscriptionWithoutSignatureKey() {
         shell.out("topic create hooks");
         shell.out("subscription create hooks hook http://127.0.0.1:" + node.port(Port.ADMIN) + "/ signatureKey=k");
         var export = shell.ended(0, "definitions export");
@@ -202,7 +202,7 @@ final class DefinitionsTest {
 
     @Test
     @Tag("slow")
-    void aRetentionThatCostsMessagesNeedsAYes() {
+    void retentionThatExpiresMessagesRequiresYesOption() {
         shell.out("queue create aged");
         shell.out("send aged hello");
         node.restartAfter(Duration.ofHours(1));
@@ -213,7 +213,7 @@ final class DefinitionsTest {
     }
 
     @Test
-    void theUsersOfAHomeAreNotTakenForThoseOfAnEndpoint() {
+    void exportWithEndpointDoesNotUseUsersOfLocalInstance() {
         var export = "definitions export --endpoint http://127.0.0.1:" + node.port(Port.CMQ);
 
         assertThat(shell.ended(2, export).err()).contains("--no-users");

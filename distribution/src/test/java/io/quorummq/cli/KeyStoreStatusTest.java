@@ -43,7 +43,7 @@ final class KeyStoreStatusTest {
     private Path original;
 
     @Test
-    void followersAndTheLeaderReportAKeyStoreUntilItIsRepaired(@TempDir Path directory) throws Exception {
+    void followersAndLeaderReportBrokenKeyStoreUntilRepaired(@TempDir Path directory) throws Exception {
         original = TestKeyStore.make(directory, PASSWORD);
         var installation = new Installation(Path.of("..").toAbsolutePath().normalize());
         homes = new ClusterMaker(installation, new FirstCredential(Map.of(), random), InstantSource.system())

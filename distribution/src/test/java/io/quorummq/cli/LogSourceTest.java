@@ -24,7 +24,7 @@ final class LogSourceTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-    void aConfigurationWithAByteOrderMarkIsReadAsTheCleanOne(String encoding) throws IOException {
+    void readsConfigurationWithByteOrderMark(String encoding) throws IOException {
         var file = Files.write(
                 directory.resolve("log4j2.properties"), ("\uFEFF" + CONFIGURATION).getBytes(Charset.forName(encoding)));
 
@@ -39,7 +39,7 @@ final class LogSourceTest {
     }
 
     @Test
-    void aCleanConfigurationIsLeftToLog4j() throws IOException {
+    void leavesPlainConfigurationToLog4j() throws IOException {
         var file = Files.writeString(directory.resolve("log4j2.properties"), CONFIGURATION);
 
         assertThat(LogSource.of(file)).isEmpty();

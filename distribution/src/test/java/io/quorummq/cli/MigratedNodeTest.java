@@ -48,7 +48,7 @@ final class MigratedNodeTest {
     }
 
     @Test
-    void propertiesAndLoginModulesApplyUnlessTheInstanceHasNotOptedIn(@TempDir Path directory) throws Exception {
+    void propertiesAndLoginModulesApplyUnlessInstanceHasNotOptedIn(@TempDir Path directory) throws Exception {
         var old = new ArtemisFixture(directory.resolve("old"))
                 .with("etc/broker.properties", PROPERTIES)
                 .with("etc/login.config", "activemq {" + filesModule("required", "real") + "};")

@@ -75,7 +75,7 @@ final class MigrationCheckTest {
             sslEnabled=true;keyStorePath=s.p12;keyStorePassword=wrongSecret | s.p12: keystore password was incorrect
             sslEnabled=true;STORE;trustStorePath=broker.xml | cannot load
             """)
-    void aMistakeInTheTlsOptionsIsAFaultWithItsLine(String options, String expected) {
+    void reportsInvalidTlsOptionAsErrorWithLineNumber(String options, String expected) {
         old.withCore(ACCEPTOR.formatted(options.replace("STORE", "keyStorePath=s.p12;keyStorePassword=storeSecret")));
 
         assertThat(old.check(Errors.USAGE))
@@ -85,7 +85,7 @@ final class MigrationCheckTest {
     }
 
     @Test
-    void correctTlsOptionsPassAndSslAutoReloadIsReportedAsIneffective() throws Exception {
+    void acceptsValidTlsOptionsAndReportsSslAutoReloadAsIgnored() throws Exception {
         var masked =
                 PasswordMaskingUtil.wrap(PasswordMaskingUtil.getDefaultCodec().encode("storeSecret"));
         old.withCore(ACCEPTOR.formatted("sslEnabled=true;keyStorePath=s.p12;keyStorePassword=" + masked
@@ -98,7 +98,7 @@ final class MigrationCheckTest {
     }
 
     @Test
-    void misspelledPermissionsAndTlsOptionsOfOutgoingConnectionsAreFaults() {
+    void reportsMisspelledPermissionsAndOutgoingTlsOptionsAsErrors() {
         old.withCore("""
                 <connectors><connector name='c'>tcp://localhost:1?sslEnable=true</connector></connectors>
                 <broker-connections><amqp-connection name='m' uri='tcp://localhost:1?sslEnabled=on'><mirror/></amqp-connection></broker-connections>
@@ -132,7 +132,7 @@ final class MigrationCheckTest {
             HAPolicyConfiguration=SHARED_STORE_PRIMARY          | passed over | replication and failover are built in
             clusterConfigurations.c.connectorName=x             | passed over | only the leader serves clients
             """)
-    void aPropertyThatHasNoEffectIsReportedWithItsLine(String property, String label, String expected) {
+    void reportsIneffectivePropertyWithLineNumber(String property, String label, String expected) {
         old.with("etc/broker.properties", "name=first\n" + property + "\naddressSettings.\"#\".maxSizeBytes=10M\n");
 
         assertThat(old.check(label.equals("fault") ? Errors.USAGE : 0)
@@ -146,7 +146,7 @@ final class MigrationCheckTest {
     }
 
     @Test
-    void anEarlierInstanceWarnsAboutItsPropertiesUntilTheOperatorOptsIn() throws IOException {
+    void existingInstanceWarnsAboutPropertiesUntilOperatorOptsIn() throws IOException {
         old.with("etc/broker.properties", "securityEnabled=false").migrateTo(created);
         Files.delete(created.directory().resolve("etc/broker.properties.enabled"));
 
@@ -178,7 +178,7 @@ final class MigrationCheckTest {
     }
 
     @Test
-    void importReadsTheJournalDirectoryOfTheProperties() throws IOException {
+    void importReadsJournalDirectoryFromProperties() throws IOException {
         old.with("data/journal/stale", "")
                 .with("moved/file", "")
                 .with("etc/broker.properties", "journalDirectory=moved");
@@ -201,7 +201,7 @@ final class MigrationCheckTest {
             activemq { /* required:artemis */ required:real };            | app
             other { required:artemis };                                   |
             """)
-    void onlyTheUsersThatArtemisAcceptedAreImported(String config, String expected) {
+    void importsOnlyUsersThatArtemisAccepted(String config, String expected) {
         withUsers(old)
                 .with(
                         "etc/login.config",
@@ -217,7 +217,7 @@ final class MigrationCheckTest {
     }
 
     @Test
-    void bootstrapXmlSelectsTheDomainAndPropertiesMayRedefineIt() {
+    void bootstrapXmlSelectsDomainAndPropertiesCanRedefineIt() {
         withUsers(old)
                 .with("etc/bootstrap.xml", "<broker><jaas-security domain='own'/></broker>")
                 .with(
@@ -236,7 +236,7 @@ final class MigrationCheckTest {
     }
 
     @Test
-    void aLoginConfigThatCannotBeParsedImportsNobody() {
+    void unparsableLoginConfigImportsNoUsers() {
         withUsers(old).with("etc/login.config", "activemq { " + filesModule("requird", "artemis") + " };");
 
         assertThat(old.check(Errors.USAGE)).contains("login.config cannot be parsed", "REQUIRD");
@@ -244,7 +244,7 @@ final class MigrationCheckTest {
     }
 
     @Test
-    void aDormantUserFileIsNotCopiedAndTheLoginModulesAreReportedInBothInstances() {
+    void skipsInactiveUserFileAndReportsLoginModulesInBothInstances() {
         var modules = LDAP + module("OIDC", "sufficient") + "\n" + module("Audit", "optional");
         withUsers(old).with("etc/login.config", "activemq {\n" + modules + "};");
 
@@ -259,7 +259,7 @@ final class MigrationCheckTest {
     }
 
     @Test
-    void usersThatAnEarlierVersionImportedWronglyAreFlagged() throws IOException {
+    void reportsUsersWronglyImportedByEarlierVersion() throws IOException {
         old.migrateTo(created);
         withUsers(created)
                 .with("etc/artemis-users.properties", "admin = admin\napp = appSecret\nrenewed = old")
@@ -281,7 +281,7 @@ final class MigrationCheckTest {
     }
 
     @Test
-    void rolesThatDoNotWorkAsWrittenAreWarnings() {
+    void warnsAboutRolesThatDoNotWorkAsWritten() {
         withUsers(old.withCore(""))
                 .with("etc/login.config", "activemq {" + filesModule("required", "real") + "};")
                 .with("etc/real-roles.properties", "boss = app\nreaders = App\nboss =\nwriters = app \n");
@@ -296,7 +296,7 @@ final class MigrationCheckTest {
     }
 
     @Test
-    void anUnusableLineInAnotherUserFileIsAFaultButSkipsOnlyThatUser() {
+    void invalidLineInCustomUserFileIsErrorButSkipsOnlyThatUser() {
         withUsers(old)
                 .with("etc/login.config", "activemq {" + filesModule("required", "real") + "};")
                 .with("etc/real-users.properties", "a#b = x\napp = appSecret");
@@ -306,7 +306,7 @@ final class MigrationCheckTest {
     }
 
     @Test
-    void filesThatTheConfigurationNamesAreCopiedFromAnywhereInTheInstance() throws IOException {
+    void copiesReferencedFilesFromAnywhereInInstance() throws IOException {
         old.with("conf/diverts.xml", "<diverts xmlns='urn:activemq:core'/>")
                 .with("conf/real-users.properties", "app = appSecret")
                 .with("conf/real-roles.properties", "amq = app")
@@ -328,7 +328,7 @@ final class MigrationCheckTest {
     }
 
     @Test
-    void bothCommandsReportEveryFileThatHasNoEffect() {
+    void checkAndCreateReportEveryUnusedFile() {
         old.with("etc/bootstrap.xml", """
                         <broker xmlns="http://activemq.apache.org/schema">
                           <jaas-security domain="activemq" certificate-domain="certs"/>
@@ -358,7 +358,7 @@ final class MigrationCheckTest {
     }
 
     @Test
-    void createReportsAFaultThatOnlyTheNewInstanceHas() throws IOException {
+    void createReportsErrorThatOnlyNewInstanceHas() throws IOException {
         old.withCore(ACCEPTOR.formatted("sslEnabled=true;keyStorePath=tls/s.p12;keyStorePassword=storeSecret"));
         Files.move(
                 old.directory().resolve("etc/s.p12"),

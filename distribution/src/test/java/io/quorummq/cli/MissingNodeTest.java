@@ -41,7 +41,7 @@ final class MissingNodeTest {
     private Path directory = Path.of("");
 
     @Test
-    void theHomesOwnPortIsAskedWhateverItIs() throws IOException {
+    void usesConfiguredPortOfInstance() throws IOException {
         try (var server = CmqServerDouble.answering(
                 "{\"code\":0,\"message\":\"\",\"requestId\":\"17\",\"totalCount\":0,\"queueList\":[]}")) {
             var home = home(server.endpoint().getPort());
@@ -51,7 +51,7 @@ final class MissingNodeTest {
     }
 
     @Test
-    void whoeverFindsNobodyIsToldHowToStartTheNode() throws IOException {
+    void explainsHowToStartNodeWhenUnreachable() throws IOException {
         var home = home(1);
         assertThat(list(home)).isEqualTo(1);
         assertThat(err.toString().lines())
@@ -67,7 +67,7 @@ final class MissingNodeTest {
 
     /** For a wildcard address, Java would look up the machine's host name, which may not resolve in a container. */
     @Test
-    void aNodeThatListensEverywhereIsAskedOnLoopback() throws IOException {
+    void usesLoopbackForNodeListeningOnWildcardAddress() throws IOException {
         var home = home(1);
         Files.writeString(home.cmqEndpoint(), "http://0.0.0.0:2");
 
@@ -76,7 +76,7 @@ final class MissingNodeTest {
     }
 
     @Test
-    void whoeverIsAtTheUsualPortIsNotAskedForAHomeWhosePortIsChosenAtEachStart() {
+    void doesNotFallBackToDefaultPortWhenInstanceUsesDynamicPort() {
         assertThat(list(home(0))).isEqualTo(1);
         assertThat(err.toString()).contains("no node is running in ").doesNotContain("8080");
     }

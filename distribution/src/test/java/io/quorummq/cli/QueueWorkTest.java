@@ -38,7 +38,7 @@ final class QueueWorkTest {
     }
 
     @Test
-    void aTerminalGetsCountsAndAPipeNames() {
+    void listPrintsCountsOnTerminalAndNamesWhenPiped() {
         fill("listed.a", 1);
         fill("listed.b", 3);
         try (var cmq = node.cmq()) {
@@ -57,7 +57,7 @@ final class QueueWorkTest {
     }
 
     @Test
-    void watchingTellsRates() {
+    void watchModePrintsRates() {
         fill("watched", 1);
 
         var busy = shell.meanwhile(() -> fill("watched", 20))
@@ -72,7 +72,7 @@ final class QueueWorkTest {
     }
 
     @Test
-    void aQueueOfAnyNameIsShownSentToClearedAndDeleted() {
+    void showSendClearAndDeleteWorkForNonCmqQueueNames() {
         fill("com.acme.orders", 1);
 
         shell.out("send com.acme.orders more");
@@ -86,7 +86,7 @@ final class QueueWorkTest {
     }
 
     @Test
-    void subscribersAreSeenWithTheirTopicQueueAndConnection() {
+    void subscribersAppearInTopicQueueAndConnectionListings() {
         try (var jms = shell.jms(JMSContext.AUTO_ACKNOWLEDGE)) {
             jms.createSharedDurableConsumer(jms.createTopic("acme.news"), "readers");
             jms.createProducer().send(jms.createTopic("acme.news"), "hello");
@@ -102,7 +102,7 @@ final class QueueWorkTest {
     }
 
     @Test
-    void browsingGoesThroughPagesAndTakesNothing() {
+    void browsePagesThroughMessagesWithoutConsumingThem() {
         fill("browsed", 130);
 
         assertThat(bodies("browsed")).hasSize(130).doesNotHaveDuplicates();
@@ -115,7 +115,7 @@ final class QueueWorkTest {
     }
 
     @Test
-    void whatClientsWroteStaysTextOnATerminal() {
+    void escapesControlCharactersInClientSuppliedText() {
         var name = "odd\033[2J\nname";
         fill(name, 1);
         shell.out("send", name, "\033]0;title\007");
@@ -130,7 +130,7 @@ final class QueueWorkTest {
     }
 
     @Test
-    void aSelectionIsMovedOrPurgedAndTheRestStays() {
+    void moveAndPurgeAffectOnlySelectedMessages() {
         fill("from", 6);
         shell.out("queue create to");
         var id = shell.rows("queue browse from").get(0).text("msgId");
@@ -149,7 +149,7 @@ final class QueueWorkTest {
     }
 
     @Test
-    void deadLettersGoBackAndThoseWithoutAnOriginAreTold() {
+    void redriveMovesDeadLettersAndReportsMissingSourceQueue() {
         shell.out("queue create dead");
         for (var queue : List.of("kept", "gone")) {
             shell.out("queue create " + queue + " deadLetterQueueName=dead policy=0 maxReceiveCount=1");
@@ -178,7 +178,7 @@ final class QueueWorkTest {
     }
 
     @Test
-    void whoWaitsForAMoveHearsThatItWasCancelled() {
+    void waitingMoveCommandReportsCancellation() {
         fill("slow", 300);
         shell.out("queue create slow-to");
 
@@ -192,7 +192,7 @@ final class QueueWorkTest {
 
     @Test
     @Tag("slow")
-    void aMoveThatEndedWithItsLeaderIsFinishedByRepeatingIt() {
+    void moveInterruptedByLeaderChangeCompletesWhenRepeated() {
         fill("broken", 300);
         shell.out("queue create broken-to");
 

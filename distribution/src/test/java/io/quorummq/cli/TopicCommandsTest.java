@@ -56,7 +56,7 @@ final class TopicCommandsTest {
         publish news a b --tag x,y --tag z           | Action=BatchPublishMessage msgBody.1=a msgBody.2=b msgTag.1=x msgTag.2=y msgTag.3=z topicName=news
         publish news --routing-key k                 | Action=BatchPublishMessage msgBody.1=piped routingKey=k topicName=news
         """)
-    void eachAsksForWhatItSays(String words, String expected) {
+    void eachCommandSendsExpectedRequest(String words, String expected) {
         assertThat(run(words)).as(err::toString).isZero();
 
         var call = new HashMap<>(server.lastCall());
@@ -66,7 +66,7 @@ final class TopicCommandsTest {
     }
 
     @Test
-    void listsAndAttributesAreForPeopleUnlessJsonIsAskedFor() {
+    void printsHumanReadableOutputUnlessJsonIsRequested() {
         run("topic list");
         run("topic list --json");
         run("subscription list news");
@@ -95,7 +95,7 @@ final class TopicCommandsTest {
         subscription set news s --no-tags filterTag=a | --no-tags and filterTag are mutually exclusive
         subscription create news s q notifyStrategy=a notifyStrategy=b | notifyStrategy is given twice
         """)
-    void wrongUsageIsToldAndNothingIsAsked(String words, String told) {
+    void reportsUsageErrorWithoutSendingRequest(String words, String told) {
         assertThat(run(words)).isEqualTo(2);
         assertThat(err.toString()).contains(told);
         assertThat(server.calls()).isEmpty();

@@ -75,7 +75,7 @@ final class ConsoleTest {
     }
 
     @Test
-    void thePageNeedsNoLoginAndMayRunNothingButItsOwnFiles() throws Exception {
+    void servesPageWithoutLoginAndWithStrictContentSecurityPolicy() throws Exception {
         for (var file : List.of("", "app.js", "lib/preact.js", "lib/uplot.js", "lib/uplot.css")) {
             var answer = stranger.get("/console/" + file);
             assertThat(answer.statusCode()).as(file).isEqualTo(200);
@@ -92,7 +92,7 @@ final class ConsoleTest {
     }
 
     @Test
-    void callsNeedASessionThatWasNotEnded() throws Exception {
+    void apiCallsRequireActiveSession() throws Exception {
         var other = stranger.loggedIn(TestNode.CREDENTIAL);
         var guessed = new ConsoleClient(
                 admin.http(), admin.origin(), admin.cookie().replaceFirst("=.*", "=" + "0".repeat(64)));
@@ -106,7 +106,7 @@ final class ConsoleTest {
     }
 
     @Test
-    void aSessionOutlivesARestartButNotItsTime() throws Exception {
+    void sessionSurvivesRestartUntilItExpires() throws Exception {
         node.restartAfter(Duration.ofHours(7));
         assertThat(admin.status("DescribeSession")).isEqualTo(200);
 
@@ -120,7 +120,7 @@ final class ConsoleTest {
     }
 
     @Test
-    void aSessionEndsWithItsKeyOrItsCredential() throws Exception {
+    void sessionEndsWhenKeyOrCredentialIsRemoved() throws Exception {
         var byOlder = stranger.loggedIn(add("rotating", KEY));
         command(new CredentialChange(null, false, "newer").request("rotating"));
         var byNewer = stranger.loggedIn(new Credential("rotating", "newer"));
@@ -135,7 +135,7 @@ final class ConsoleTest {
     }
 
     @Test
-    void aHashedKeyLetsInItsPasswordAndNotItself() throws Exception {
+    void hashedKeyAcceptsPasswordButNotHash() throws Exception {
         var hash =
                 add("hashed", HashedKey.make("pass word", new SecureRandom())).secretKey();
 
@@ -146,7 +146,7 @@ final class ConsoleTest {
     }
 
     @Test
-    void wrongKeysAreThrottled() {
+    void throttlesFailedLogins() {
         add("forgetful", KEY);
 
         await().atMost(Duration.ofMinutes(1))
@@ -155,7 +155,7 @@ final class ConsoleTest {
     }
 
     @Test
-    void aUserActsWithTheirOwnRightsAsTheyAreNow() throws Exception {
+    void callsUseCurrentPermissionsOfLoggedInUser() throws Exception {
         var user = stranger.loggedIn(add("limited", KEY));
         var create = Map.of("queueName", "made", "SecretId", TestNode.CREDENTIAL.secretId());
         var promote = Map.of("user", "limited", "roles", Credential.ADMINISTRATOR);
@@ -171,7 +171,7 @@ final class ConsoleTest {
     }
 
     @Test
-    void anAdministratorSeesNoKeyAndCannotLockThemselvesOut() throws Exception {
+    void administratorCannotSeeKeysOrLockThemselvesOut() throws Exception {
         var self = Map.of("user", TestNode.CREDENTIAL.secretId(), "roles", "support");
 
         assertThat(admin.call("SetRoles", self).statusCode()).isEqualTo(409);
@@ -182,7 +182,7 @@ final class ConsoleTest {
     }
 
     @Test
-    void usersThatAreAddedAtOnceAreAllThere() throws Exception {
+    void concurrentlyAddedUsersAreAllStored() throws Exception {
         var names = IntStream.range(0, 10).mapToObj(n -> "together" + n).toList();
 
         names.stream()
@@ -195,7 +195,7 @@ final class ConsoleTest {
     }
 
     @Test
-    void noOtherSiteIsServedEvenWithTheCookie() throws Exception {
+    void rejectsCrossOriginRequestsEvenWithCookie() throws Exception {
         for (var call : List.of("LogIn", "LogOut")) {
             for (var origin : List.of("https://other.example", "http://127.0.0.1:1", "null")) {
                 assertThat(admin.send(admin.post(call, Map.of()).header("Origin", origin))
@@ -209,7 +209,7 @@ final class ConsoleTest {
     }
 
     @Test
-    void byAnotherNameItIsClosedAndSaysWhyWhileHealthAnswers() throws Exception {
+    void rejectsNonLoopbackHostButStillServesHealth() throws Exception {
         var rest = " HTTP/1.1\r\nHost: other.example\r\n";
 
         assertThat(answerTo("GET /console/" + rest)).startsWith("HTTP/1.1 403").contains("'https-port'");
@@ -218,7 +218,7 @@ final class ConsoleTest {
     }
 
     @Test
-    void withTlsTheCookieIsForTlsAlone() throws Exception {
+    void setsSecureCookieOverTls() throws Exception {
         var status = ClusterStatus.parse(
                 admin.call("DescribeCluster", Map.of()).body().getBytes(UTF_8));
         var url = status.shards().get(0).replicas().get(0).machine().console();
@@ -237,7 +237,7 @@ final class ConsoleTest {
     }
 
     @Test
-    void bodiesAreBoundedAndWellFormed() throws Exception {
+    void rejectsOversizedAndMalformedBodies() throws Exception {
         var chunked = headOf("LogIn") + "Transfer-Encoding: chunked\r\n";
 
         assertThat(answerTo(headOf("LogIn") + "Content-Length: 5000\r\n")).startsWith("HTTP/1.1 413");
@@ -250,7 +250,7 @@ final class ConsoleTest {
     }
 
     @Test
-    void otherUsersAndHealthAreServedWhileOneUserWithholdsRequestBodies() throws Exception {
+    void servesOtherUsersAndHealthWhileOneUserStallsRequestBodies() throws Exception {
         var other = stranger.loggedIn(add("patient", KEY));
         var stalled = new ArrayList<Socket>();
         try {

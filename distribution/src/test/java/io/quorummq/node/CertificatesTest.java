@@ -64,7 +64,7 @@ final class CertificatesTest {
     }
 
     @Test
-    void allNodesAreRenewedAndKeepTheirKeysToThemselves() throws Exception {
+    void renewsAllNodesWithoutTransmittingPrivateKeys() throws Exception {
         up(0, N1);
         up(1, N2);
 
@@ -82,7 +82,7 @@ final class CertificatesTest {
     }
 
     @Test
-    void aNodeThatIsAwayIsNamedAndTheOthersAreRenewed() throws Exception {
+    void reportsUnreachableNodeAndRenewsOthers() throws Exception {
         up(0, N1);
 
         assertThat(renew()).isEqualTo(1);
@@ -95,7 +95,7 @@ final class CertificatesTest {
     }
 
     @Test
-    void forNodesThatCannotBeReachedTheFilesAreWritten() throws Exception {
+    void directoryOptionWritesFilesForUnreachableNodes() throws Exception {
         var files = directory.resolve("files");
 
         assertThat(renew("--directory", files.toString())).isZero();
@@ -105,7 +105,7 @@ final class CertificatesTest {
     }
 
     @Test
-    void aNodeThatDiedBetweenTheNewKeyAndItsCertificateTakesTheCertificateAtItsNextStart() throws Exception {
+    void completesRenewalAtStartupAfterCrashBetweenKeyAndCertificate() throws Exception {
         up(0, N1);
         up(1, N2);
         var tls = homes.get(0).tls();

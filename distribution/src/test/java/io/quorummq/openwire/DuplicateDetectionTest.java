@@ -104,7 +104,7 @@ final class DuplicateDetectionTest {
     }
 
     @Test
-    void rewoundMessagesKeepTheirIdsAndTheirOrderAmongThoseThatTheClientHasNotSeen() throws JMSException {
+    void rewoundMessagesKeepIdsAndOrderAmongUnseenMessages() throws JMSException {
         cmq.createQueue("rewound", Map.of("rewindSeconds", "600")).join();
         var since = Long.toString(node.instant().getEpochSecond() - 1);
         var all = send("rewound", 5);
@@ -125,7 +125,7 @@ final class DuplicateDetectionTest {
     }
 
     @Test
-    void twoCopiesFromATopicBothArriveAlsoWhenOneIsMoved() throws JMSException {
+    void deliversAllTopicCopiesIncludingMovedOne() throws JMSException {
         cmq.call("CreateTopic", Map.of("topicName", "news")).join();
         for (var queue : List.of("copies", "parked")) {
             cmq.createQueue(queue, Map.of()).join();
@@ -205,7 +205,7 @@ final class DuplicateDetectionTest {
     }
 
     @Test
-    void aMessageThatWasNotAcknowledgedBeforeARestartArrivesAgain() throws JMSException {
+    void redeliversUnacknowledgedMessageAfterRestart() throws JMSException {
         var sent = send("held", 3);
         try (var individual = connection.createSession(false, INDIVIDUAL_ACKNOWLEDGE)) {
             var consumer = individual.createConsumer(individual.createQueue("held"));

@@ -60,7 +60,7 @@ final class OpenWireFramesTest {
     }
 
     @Test
-    void aClassThatIsNoExceptionIsNeitherLoadedNorMade() throws IOException {
+    void doesNotLoadOrInstantiateNonExceptionClass() throws IOException {
         report("io.quorummq.openwire.OpenWireFramesTest$Failure", "a failure");
         report("io.quorummq.openwire.OpenWireFramesTest$Foreign", "a foreigner");
 
@@ -69,7 +69,7 @@ final class OpenWireFramesTest {
 
     /** The client library sends this request only after logging in, but Artemis would respond to any client. */
     @Test
-    void whoHasNotLoggedInIsToldOfNoTransaction() throws Exception {
+    void hidesPreparedTransactionsFromUnauthenticatedClient() throws Exception {
         var xid = new XidImpl(MAGIC, 1, MAGIC);
         try (var connection = NODE.xa();
                 var session = connection.createXASession()) {
@@ -135,7 +135,7 @@ final class OpenWireFramesTest {
     }
 
     @Test
-    void aFrameTakesNoMemoryBeforeItHasCome() throws Exception {
+    void doesNotAllocateMemoryForFrameBeforeItArrives() throws Exception {
         var claimed = (int) (Runtime.getRuntime().maxMemory() * 2 / 3);
         var sockets = new ArrayList<Socket>();
         try (var connection = NODE.classic("")) {

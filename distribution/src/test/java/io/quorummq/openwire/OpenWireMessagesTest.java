@@ -149,7 +149,7 @@ final class OpenWireMessagesTest {
 
     @ParameterizedTest
     @EnumSource(Kind.class)
-    void everyKindOfMessageIsTheSameToEveryClient(Kind kind) throws Exception {
+    void everyMessageTypeIsUnchangedBetweenClients(Kind kind) throws Exception {
         for (var sender : Client.values()) {
             for (var receiver : Client.values()) {
                 if (sender.compareTo(Client.CORE) < 0 || receiver.compareTo(Client.CORE) < 0) {
@@ -163,7 +163,7 @@ final class OpenWireMessagesTest {
 
     @ParameterizedTest
     @EnumSource(Kind.class)
-    void cmqShowsWhatWasSent(Kind kind) throws Exception {
+    void cmqReceivesBodySentOverOpenWire(Kind kind) throws Exception {
         for (var sender : List.of(Client.CLASSIC, Client.COMPRESSING)) {
             var queue = name("to-cmq");
             cmq.createQueue(queue, Map.of("maxMsgSize", "1048576")).join();
@@ -210,7 +210,7 @@ final class OpenWireMessagesTest {
 
     @ParameterizedTest
     @CsvSource({"CLASSIC, CORE", "CLASSIC, AMQP", "CORE, CLASSIC", "AMQP, CLASSIC"})
-    void whoAsksKnowsTheAnswerByTheIdOfItsRequest(Client asking, Client answering) throws Exception {
+    void replyIsCorrelatedByRequestMessageId(Client asking, Client answering) throws Exception {
         try (var asker = session(asking);
                 var answerer = session(answering)) {
             var name = name("questions");
@@ -231,7 +231,7 @@ final class OpenWireMessagesTest {
     }
 
     @Test
-    void whatCmqSendsAndLeasesIsSeenAsItShouldBe() throws Exception {
+    void classicClientRespectsCmqLeasesAndDelays() throws Exception {
         var queue = name("leased");
         cmq.createQueue(queue, Map.of("visibilityTimeout", "2")).join();
         cmq.sendMessage(queue, "leased", Duration.ZERO).join();
@@ -256,7 +256,7 @@ final class OpenWireMessagesTest {
     }
 
     @Test
-    void whatAClassicClientGivesUpIsADeadLetterOfItsQueue() throws Exception {
+    void messageRejectedByClassicClientGoesToQueuesDeadLetterQueue() throws Exception {
         var queue = name("source");
         var dead = name("dead");
         cmq.createQueue(dead, Map.of()).join();
@@ -282,7 +282,7 @@ final class OpenWireMessagesTest {
 
     @ParameterizedTest
     @CsvSource({"0, 1, 1", "1, 2, 1"})
-    void onlyWhatTheApplicationHadCountsAsAnAttempt(int received, int first, int second) throws Exception {
+    void onlyMessagesSeenByApplicationCountAsDelivered(int received, int first, int second) throws Exception {
         var queue = name("attempts");
         cmq.createQueue(queue, Map.of()).join();
         cmq.sendMessage(queue, "one", Duration.ZERO).join();

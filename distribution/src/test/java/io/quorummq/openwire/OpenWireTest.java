@@ -70,7 +70,7 @@ final class OpenWireTest {
     }
 
     @Test
-    void aWrongKeyIsRefused() {
+    void wrongKeyIsRejected() {
         var factory = ClassicClient.at("tcp://127.0.0.1:" + NODE.port());
 
         assertThatThrownBy(() -> factory.createConnection(SharedNode.CREDENTIAL.secretId(), "wrong")
@@ -93,7 +93,7 @@ final class OpenWireTest {
     }
 
     @Test
-    void selectorPicksAndLeavesTheRest() throws Exception {
+    void selectorConsumesMatchingMessagesAndLeavesOthers() throws Exception {
         var session = connection.createSession();
         var queue = session.createQueue(name("selected"));
         var producer = session.createProducer(queue);
@@ -142,7 +142,7 @@ final class OpenWireTest {
     }
 
     @Test
-    void endingASubscriptionDeletesNoQueueOfThatName() throws Exception {
+    void unsubscribeDoesNotDeleteQueueWithSameName() throws Exception {
         try (var shop = NODE.classic("jms.clientID=shop")) {
             var session = shop.createSession();
             var queue = session.createQueue("shop.orders");
@@ -157,7 +157,7 @@ final class OpenWireTest {
     }
 
     @Test
-    void virtualTopicHasAQueueForEachKindOfConsumer() throws Exception {
+    void virtualTopicHasOneQueuePerConsumerGroup() throws Exception {
         var session = connection.createSession();
         var name = "VirtualTopic." + name("orders");
         var billing = session.createConsumer(session.createQueue("Consumer.billing." + name));
@@ -174,7 +174,7 @@ final class OpenWireTest {
     }
 
     @Test
-    void requestIsAnsweredOverATemporaryQueue() throws Exception {
+    void requestReplyWorksOverTemporaryQueue() throws Exception {
         var session = connection.createSession();
         var requests = session.createQueue(name("requests"));
         var replies = session.createTemporaryQueue();
@@ -221,7 +221,7 @@ final class OpenWireTest {
     }
 
     @Test
-    void whatIsRolledBackTooOftenIsADeadLetter() throws Exception {
+    void messageRolledBackTooOftenIsDeadLettered() throws Exception {
         try (var impatient = NODE.classic(
                 "jms.redeliveryPolicy.maximumRedeliveries=2&jms.redeliveryPolicy.initialRedeliveryDelay=1")) {
             var session = impatient.createSession(Session.SESSION_TRANSACTED);
@@ -241,7 +241,7 @@ final class OpenWireTest {
     }
 
     @Test
-    void browserShowsMessagesAndTakesNone() throws Exception {
+    void browserShowsMessagesWithoutConsumingThem() throws Exception {
         var session = connection.createSession();
         var queue = session.createQueue(name("browsed"));
         send(queue, "one", "two");
@@ -257,7 +257,7 @@ final class OpenWireTest {
     }
 
     @Test
-    void unacknowledgedMessagesComeBackWhenTheirSessionGoes() throws Exception {
+    void unacknowledgedMessagesAreRedeliveredWhenSessionCloses() throws Exception {
         var session = connection.createSession(Session.CLIENT_ACKNOWLEDGE);
         var queue = session.createQueue(name("unacknowledged"));
         send(queue, "one", "two", "three");
@@ -270,7 +270,7 @@ final class OpenWireTest {
     }
 
     @Test
-    void aDelayedMessageComesAtItsTime() throws Exception {
+    void delayedMessageIsDeliveredWhenDue() throws Exception {
         var session = connection.createSession();
         var queue = session.createQueue(name("delayed"));
         var message = session.createTextMessage("later");
@@ -283,7 +283,7 @@ final class OpenWireTest {
     }
 
     @Test
-    void repeatedMessagesAreRefused() throws Exception {
+    void recurringScheduleIsRejected() throws Exception {
         var session = connection.createSession();
         var queue = session.createQueue(name("repeated"));
         var message = session.createTextMessage("again and again");

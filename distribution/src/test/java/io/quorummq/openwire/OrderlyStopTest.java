@@ -27,7 +27,7 @@ final class OrderlyStopTest {
     private static final AtomicReference<Runnable> WHEN_TAKEN_BACK = new AtomicReference<>(() -> {});
 
     @Test
-    void aCommitOfWhatWasTakenBackIsNotConfirmed(@TempDir Path directory) throws Exception {
+    void commitOfMessageReleasedByShutdownIsNotConfirmed(@TempDir Path directory) throws Exception {
         var isConfirmed = new CompletableFuture<Boolean>();
         try (var node = new TestNode(directory, OrderlyStopTest::withOpenWireAndPlugin);
                 var connection = ClassicClient.at("tcp://127.0.0.1:" + node.port(Port.CORE))

@@ -35,7 +35,7 @@ final class TopicOfAllTest {
     private final Account account = account(SharedNode.CREDENTIAL);
 
     @Test
-    void whatAnybodyPublishesReachesTheSubscribersOfAll() throws Exception {
+    void publishOverAnyProtocolReachesSubscribersOfAllProtocols() throws Exception {
         account.createQueue("all-queue", new QueueMeta());
         account.createTopic("all", 65_536);
         account.createSubscribe("all", "to-queue", "all-queue", "queue");
@@ -70,7 +70,7 @@ final class TopicOfAllTest {
     }
 
     @Test
-    void theSdkMakesChangesAndEndsTopicsAndSubscriptions() throws Exception {
+    void sdkCreatesUpdatesAndDeletesTopicsAndSubscriptions() throws Exception {
         account.createQueue("sdk-queue", new QueueMeta());
         var queue = account.getQueue("sdk-queue");
         account.createTopic("sdk-tags", 65_536);

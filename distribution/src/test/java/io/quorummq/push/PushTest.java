@@ -62,7 +62,7 @@ final class PushTest {
     }
 
     @Test
-    void retriesKeepTheTimesOfThePolicyAndGoOnCountingAfterARestart() throws Exception {
+    void retriesFollowPolicyAndAttemptCountSurvivesRestart() throws Exception {
         var takes = new AtomicBoolean();
         try (var endpoint = new TestEndpoint(() -> takes.get() ? 200 : 500)) {
             subscribe("retried", "hook", endpoint, Map.of("notifyContentFormat", "SIMPLIFIED"));
@@ -85,7 +85,7 @@ final class PushTest {
     }
 
     @Test
-    void aThrottledMessageIsPostedAfterThePauseAsTheSameAttempt() throws Exception {
+    void throttledMessageIsRetriedAfterPauseAsSameAttempt() throws Exception {
         var isFirst = new AtomicBoolean(true);
         try (var endpoint = new TestEndpoint(() -> isFirst.getAndSet(false) ? 429 : 200)) {
             endpoint.responseHeaders.put("Retry-After", "2");
@@ -104,7 +104,7 @@ final class PushTest {
     }
 
     @Test
-    void deadEndpointsDelayNoOther() throws Exception {
+    void unresponsiveEndpointsDoNotDelayOthers() throws Exception {
         var over = new CountDownLatch(1);
         try (var silent = new TestEndpoint(() -> {
                     try {

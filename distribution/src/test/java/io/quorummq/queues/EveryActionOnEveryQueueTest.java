@@ -33,12 +33,12 @@ final class EveryActionOnEveryQueueTest {
     @Test
     @Tag("slow")
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
-    void whatWasNotNamedIsAsItWas() throws Exception {
+    void actionsHaveNoUnintendedEffects() throws Exception {
         assertThat(new TableRun(ActionTable.cells()).in(directory)).isEmpty();
     }
 
     @Test
-    void everyCommandIsInTheTableOrSaysWhyNot() {
+    void everyCommandIsCoveredOrExplicitlyExcluded() {
         assertThat(commands(Main.commandLine(), ""))
                 .allSatisfy(command -> assertThat(
                                 STEPS.stream().anyMatch(step -> (step + " ").startsWith(command + " "))
@@ -57,14 +57,14 @@ final class EveryActionOnEveryQueueTest {
     }
 
     @Test
-    void everyAttributeIsInTheTable() {
+    void everyAttributeIsCovered() {
         assertThat(Attribute.values())
                 .allSatisfy(attribute -> assertThat(STEPS)
                         .anyMatch(step -> step.startsWith("queue set QUEUE " + attribute.parameter() + "=")));
     }
 
     @Test
-    void everyCmqActionIsInTheTable() {
+    void everyCmqActionIsCovered() {
         var actions = new Actions(List.of());
 
         // The actions of API 3.0 are the same actions under other names.

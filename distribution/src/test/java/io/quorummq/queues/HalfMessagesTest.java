@@ -53,7 +53,7 @@ final class HalfMessagesTest extends OnSharedNode {
 
     @ParameterizedTest
     @ValueSource(strings = {"rewindSeconds=0", "rewindSeconds=600"})
-    void decisionsCountOnceAndOutliveTheLeader(String pagesOrNot) {
+    void decisionsApplyOnceAndSurviveFailover(String pagesOrNot) {
         var user = withQueue("maxMsgSize=1048576 " + pagesOrNot);
         var large = "x".repeat(900_000);
         var kept = prepare(user, large);
@@ -79,7 +79,7 @@ final class HalfMessagesTest extends OnSharedNode {
     }
 
     @Test
-    void itsSenderAloneIsAskedAsOftenAsTheQueueSays() {
+    void onlyProducerIsQueriedUpToMaxQueryCount() {
         var user = withQueue("firstQueryInterval=600 maxQueryCount=2");
         var id = prepare(user, "x");
         var ask = "ReceiveTransactionQuery queueName=q";
@@ -98,7 +98,7 @@ final class HalfMessagesTest extends OnSharedNode {
     }
 
     @Test
-    void aCommitWithoutRoomKeepsTheMessageAndItsDelay() {
+    void commitWithoutCapacityKeepsMessageAndItsDelay() {
         var user = withQueue("");
         var id = prepare(user, "x delaySeconds=3000");
         shared.command("tenant set " + user.tenant + " maxDelayed=0");
@@ -109,7 +109,7 @@ final class HalfMessagesTest extends OnSharedNode {
     }
 
     @Test
-    void aSenderWhoseCommitsFindNoRoomIsNotTakenForSilent() {
+    void producerWhoseCommitsLackCapacityIsNotTreatedAsUnresponsive() {
         var user = withQueue("firstQueryInterval=600 maxQueryCount=1");
         var id = prepare(user, "x delaySeconds=3000");
         shared.command("tenant set " + user.tenant + " maxDelayed=0");
@@ -124,7 +124,7 @@ final class HalfMessagesTest extends OnSharedNode {
 
     @ParameterizedTest
     @ValueSource(strings = {"0", "none"})
-    void theyAreNotSwitchedOffWhileOneIsUndecided(String off) {
+    void transactionsCannotBeDisabledWhileMessageIsUndecided(String off) {
         var user = withQueue("");
         var id = prepare(user, "x");
         var change = "SetQueueAttributes queueName=q transaction=" + off;
@@ -136,7 +136,7 @@ final class HalfMessagesTest extends OnSharedNode {
     }
 
     @Test
-    void aTcpProducerThatOnlyConfirmsOnItsNewConnectionIsAskedThere() throws IOException {
+    void tcpProducerThatOnlyConfirmsIsQueriedOnItsNewConnection() throws IOException {
         var user = withQueue("firstQueryInterval=1");
         prepare(user, "x");
         var signature = Base64.getEncoder()
@@ -166,7 +166,7 @@ final class HalfMessagesTest extends OnSharedNode {
     }
 
     @Test
-    void noRateRefusesADecision() {
+    void decisionsAreNotRateLimited() {
         var user = withQueue("");
         var ids = Stream.generate(() -> prepare(user, "x")).limit(10).toList();
         shared.command("tenant set " + user.tenant + " maxQps=1");
@@ -175,7 +175,7 @@ final class HalfMessagesTest extends OnSharedNode {
     }
 
     @Test
-    void theyGoWithTheirQueueAndOtherQueuesTakeNone() {
+    void halfMessagesAreDeletedWithQueueAndRejectedByOtherQueues() {
         var user = withQueue("");
         var id = prepare(user, "x");
         user.call("DeleteQueue queueName=q");
@@ -187,7 +187,7 @@ final class HalfMessagesTest extends OnSharedNode {
 
     @ParameterizedTest
     @EnumSource
-    void aJmsSenderIsAskedAtItsReplyQueue(Jms client) throws Exception {
+    void jmsProducerIsQueriedOnItsReplyQueue(Jms client) throws Exception {
         var user = withQueue("firstQueryInterval=1");
         var before = user.session(client);
         for (var id : List.of("kept", "kept", "dropped")) {

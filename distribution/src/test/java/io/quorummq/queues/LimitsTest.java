@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("slow")
 final class LimitsTest extends OnSharedNode {
     @Test
-    void countsAreBoundedOverHttp() {
+    void countLimitsAreEnforcedOverHttp() {
         var user = shared.tenant("maxQueues=1 maxTopics=1 maxSubscriptions=1 maxDelayed=1 maxLeased=1");
         for (var step : List.of(
                 "CreateQueue queueName=%s:4450/10220",
@@ -59,7 +59,7 @@ final class LimitsTest extends OnSharedNode {
 
     @ParameterizedTest
     @EnumSource
-    void countsAreBoundedOverJms(Jms client) throws Exception {
+    void countLimitsAreEnforcedOverJms(Jms client) throws Exception {
         var user = shared.tenant("maxQueues=1 maxTopics=0 maxConnections=1");
         var session = user.session(client);
         session.createConsumer(session.createQueue(user.address("a")));
@@ -88,7 +88,7 @@ final class LimitsTest extends OnSharedNode {
 
     @ParameterizedTest
     @EnumSource
-    void whatIsGoneIsCountedNoMoreAndWhatStaysIsByTheNextLeaderToo(Jms client) throws Exception {
+    void usageTracksDeletionsAndSurvivesFailover(Jms client) throws Exception {
         var user = shared.tenant("");
         List.of(
                         "CreateQueue queueName=both",
@@ -115,7 +115,7 @@ final class LimitsTest extends OnSharedNode {
     }
 
     @Test
-    void aQueueThatAnOperatorTurnsIntoASubscriptionCountsAsOne() throws Exception {
+    void queueConvertedToSubscriptionCountsAsSubscription() throws Exception {
         var user = shared.tenant("");
         user.call("CreateQueue queueName=both");
         user.call("CreateTopic topicName=both");
@@ -151,7 +151,7 @@ final class LimitsTest extends OnSharedNode {
     }
 
     @Test
-    void aConnectionThatBreaksIsCountedNoMore() throws Exception {
+    void brokenConnectionIsNoLongerCounted() throws Exception {
         var user = shared.tenant("");
         var watcher = shared.user(user.tenant, "");
         for (var client : Jms.values()) {
@@ -166,7 +166,7 @@ final class LimitsTest extends OnSharedNode {
     }
 
     @Test
-    void ratesRefuseWithTheirOwnCodesAndLeaveReceiversAndOthersAlone() {
+    void rateLimitsHaveOwnCodesAndSpareConsumersAndOtherTenants() {
         var user = shared.tenant("");
         var other = shared.tenant("");
         var send = "SendMessage queueName=q msgBody=" + "x".repeat(1000);
@@ -186,7 +186,7 @@ final class LimitsTest extends OnSharedNode {
     }
 
     @Test
-    void anAmqpSenderGetsNoCreditWhileItIsAhead() throws Exception {
+    void amqpProducerGetsNoCreditWhileOverRateLimit() throws Exception {
         var user = shared.tenant("maxBps=1");
         var connection = (JmsConnection) user.connect(Jms.AMQP);
         var session = connection.createSession();
@@ -204,7 +204,7 @@ final class LimitsTest extends OnSharedNode {
     }
 
     @Test
-    void aCoreSenderIsSlowedByItsCreditWithoutARefusal() throws Exception {
+    void coreProducerIsThrottledByCreditWithoutRejection() throws Exception {
         var user = shared.tenant("maxBps=200000");
         var session = user.session(Jms.CORE);
         var producer = session.createProducer(session.createQueue(user.address("q")));
@@ -218,7 +218,7 @@ final class LimitsTest extends OnSharedNode {
 
     @ParameterizedTest
     @EnumSource(names = {"CORE", "OPENWIRE"})
-    void aSenderThatIsFarAheadIsRefused(Jms client) throws Exception {
+    void producerFarOverRateLimitIsRejected(Jms client) throws Exception {
         var user = shared.tenant("");
         user.call("CreateQueue queueName=q maxBps=1");
         var session = user.session(client);

@@ -81,7 +81,7 @@ final class ManagementTest {
     }
 
     @Test
-    void aQueueOfAnyNameIsCountedReadPurgedAndRemoved() {
+    void queueWithAnyNameCanBeCountedBrowsedPurgedAndRemoved() {
         try (var jms = jms()) {
             var queue = jms.createQueue("com.acme.orders");
             jms.createProducer()
@@ -120,7 +120,7 @@ final class ManagementTest {
     }
 
     @Test
-    void aSubscribersDeadLetterGoesBackToThatSubscriberAloneAndOnlyByWhoMaySendThere() {
+    void redriveReachesOnlyOriginalSubscriberAndNeedsSendPermission() {
         call("DeclareQueue queueName=bystander kind=subscription address=com.news");
         try (var jms = jms()) {
             var topic = jms.createTopic("com.news");
@@ -146,7 +146,7 @@ final class ManagementTest {
     }
 
     @Test
-    void aLastValueQueueIsMovedLikeAnother() {
+    void messagesOfLastValueQueueCanBeMoved() {
         assertThat(call("DeclareQueue queueName=prices lastValueKey=item").number("created"))
                 .isOne();
         assertThat(call("DeclareQueue queueName=prices").number("created")).isZero();
@@ -165,7 +165,7 @@ final class ManagementTest {
     }
 
     @Test
-    void aRoleSeesItsOwnQueuesAndNeitherTemporaryOnesNorConnectionsOfOthers() {
+    void roleSeesOwnQueuesButNotOthersTemporaryQueuesOrConnections() {
         try (var jms = jms()) {
             jms.createTemporaryQueue();
 
@@ -183,7 +183,7 @@ final class ManagementTest {
     }
 
     @Test
-    void theLogSaysWhoPurgedByEitherProtocolInOneLine() {
+    void auditLogRecordsPurgeOverEitherProtocolInOneLine() {
         var log = new StringWriter();
         var appender =
                 WriterAppender.newBuilder().setName("audit").setTarget(log).build();
@@ -223,7 +223,7 @@ final class ManagementTest {
                 "DeclareQueue queueName=mine",
                 "DeclareTopic topicName=mine"
             })
-    void whatARoleMayNotDoIsRefused(String request) {
+    void operationWithoutPermissionIsRejected(String request) {
         assertThatThrownBy(() -> new RequestLine(request).by(support)).hasMessageContaining("(10461)");
     }
 
@@ -241,7 +241,7 @@ final class ManagementTest {
     DeclareQueue queueName=quorummq.delay.1                | reserved by the broker
     DeclareQueue queueName=DLQ kind=subscription address=t | already in use at address
     """)
-    void whatIsWrongIsNamed(String request, String refusal) {
+    void errorNamesInvalidParameter(String request, String refusal) {
         assertThatThrownBy(() -> call(request)).hasMessageContaining(refusal);
     }
 

@@ -69,7 +69,7 @@ final class OwnershipTest extends OnSharedNode {
     }
 
     @Test
-    void onlyItsSenderOrAManagerDecidesAHalfMessage() {
+    void onlyProducerOrManagerCanDecideHalfMessage() {
         var tenant = shared.tenant("").tenant;
         var manager = shared.user(tenant, ADMINISTRATOR);
         var sender = shared.user(tenant, APP);
@@ -94,7 +94,7 @@ final class OwnershipTest extends OnSharedNode {
     }
 
     @Test
-    void anotherJmsUserNeitherDecidesAHalfMessageNorUsesUpItsCheckBacks() throws Exception {
+    void otherJmsUserCannotDecideHalfMessageOrUseUpItsCheckBacks() throws Exception {
         var operator = shared.user("default", ADMINISTRATOR);
         operator.call("CreateQueue queueName=halves transaction=1 firstQueryInterval=1");
         operator.call("CreateQueue queueName=questions");
@@ -123,7 +123,7 @@ final class OwnershipTest extends OnSharedNode {
     }
 
     @Test
-    void withoutAPermissionOnlyTemporaryQueuesWithGeneratedNamesCanBeCreated() throws Exception {
+    void withoutPermissionOnlyGeneratedTemporaryQueuesCanBeCreated() throws Exception {
         var core = core(shared.user("default", ""));
         var random = UUID.randomUUID().toString();
 
@@ -147,7 +147,7 @@ final class OwnershipTest extends OnSharedNode {
     }
 
     @Test
-    void aDurableQueueWithAGeneratedNameNeedsThePermissionToCreateItsAddress() throws Exception {
+    void durableQueueWithGeneratedNameNeedsCreateAddressPermission() throws Exception {
         var creator = shared.user("default", "--role=creator");
         var name = "a" + UUID.randomUUID().toString().substring(1);
 
@@ -158,7 +158,7 @@ final class OwnershipTest extends OnSharedNode {
     }
 
     @Test
-    void onlyItsCreatorDeletesATemporaryQueue() throws Exception {
+    void onlyCreatorCanDeleteTemporaryQueue() throws Exception {
         var creator = core(shared.user("default", ""));
         var other = core(shared.user("default", ""));
         var name = UUID.randomUUID().toString();
@@ -171,7 +171,7 @@ final class OwnershipTest extends OnSharedNode {
 
     @ParameterizedTest
     @EnumSource
-    void temporaryQueuesAndTopicsStillNeedNoPermission(Jms client) throws Exception {
+    void temporaryQueuesAndTopicsNeedNoPermission(Jms client) throws Exception {
         for (var user : List.of(shared.user("default", ""), shared.tenant(""))) {
             var session = user.session(client);
             var queue = session.createTemporaryQueue();
@@ -246,7 +246,7 @@ final class OwnershipTest extends OnSharedNode {
     }
 
     @Test
-    void aReplyToATemporaryQueueOfAnEarlierLeaderLeavesNoAddressBehind() throws Exception {
+    void replyToTemporaryQueueOfPreviousLeaderCreatesNoAddress() throws Exception {
         var user = shared.user("default", "");
         var session = user.session(Jms.AMQP);
         var gone = UUID.randomUUID().toString();
@@ -259,7 +259,7 @@ final class OwnershipTest extends OnSharedNode {
 
     @ParameterizedTest
     @EnumSource
-    void clientIdsWithATenantsPrefixAreForItsUsersAndForOperators(Jms client) throws Exception {
+    void tenantPrefixedClientIdsAreReservedForTenantAndOperators(Jms client) throws Exception {
         var owner = shared.tenant("");
         var other = shared.user("default", APP);
 

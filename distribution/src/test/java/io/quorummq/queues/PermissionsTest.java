@@ -180,7 +180,7 @@ final class PermissionsTest {
         "nobody,  false, false, false",
         "queues,  true,  true,  true"
     })
-    void jmsClientsDoWhatTheirRolesAllow(String who, boolean sends, boolean consumes, boolean browses)
+    void rolesAreEnforcedForJmsClients(String who, boolean sends, boolean consumes, boolean browses)
             throws JMSException {
         for (var client : Jms.values()) {
             try (var connection = connect(client, who);
@@ -198,7 +198,7 @@ final class PermissionsTest {
     @ParameterizedTest
     @CsvSource({"CORE, writer", "AMQP, reader"})
     @Order(WHILE_THERE_IS_ROOM)
-    void aRefusalReachesTheLogOnceWithUserAddressAndPermission(Jms client, String who) throws JMSException {
+    void denialIsLoggedOnceWithUserAddressAndPermission(Jms client, String who) throws JMSException {
         try (var connection = connect(client, who);
                 var session = connection.createSession()) {
             expect(false, () -> session.createConsumer(session.createQueue("other")));
@@ -248,12 +248,12 @@ final class PermissionsTest {
         "reader, Unsubscribe topicName=orders subscriptionName=s,             0",
         "queues, DeleteTopic topicName=orders,                                0"
     })
-    void cmqCallersDoWhatTheirRolesAllow(String who, String call, String codes) {
+    void rolesAreEnforcedForCmqCallers(String who, String call, String codes) {
         assertThat(codes).contains(call(who, call));
     }
 
     @Test
-    void deadLettersGoWhereTheirSourceMaySendThem() {
+    void deadLetterPolicyNeedsSendPermissionOnDeadLetterQueue() {
         assertThat(call("queues", "CreateQueue queueName=made-source")).isEqualTo("0");
         var policy = "SetQueueAttributes queueName=made-source"
                 + " deadLetterPolicy={\"deadLetterQueue\":\"other\",\"policy\":0,\"maxReceiveCount\":3}";
@@ -281,7 +281,7 @@ final class PermissionsTest {
     }
 
     @Test
-    void preparedTransactionsAreForTheirUserAndForAdministrators() throws Exception {
+    void preparedTransactionsAreRestrictedToOwnerAndAdministrators() throws Exception {
         var first = prepare(Xa.CORE, "first");
         var second = prepare(Xa.CLASSIC, "second");
 
@@ -346,7 +346,7 @@ final class PermissionsTest {
     }
 
     @Test
-    void listsShowWhatOneMayUse() {
+    void listsShowOnlyPermittedQueues() {
         try (var writer = cmq(new Credential("AKIDwriter", KEY))) {
             var queues = writer.listQueue("", 0, 50).join();
 
@@ -356,7 +356,7 @@ final class PermissionsTest {
 
     @ParameterizedTest
     @EnumSource
-    void aWildcardDoesNotReachWhatIsForOthers(Jms client) throws JMSException {
+    void wildcardCannotReadRestrictedAddresses(Jms client) throws JMSException {
         try (var connection = connect(client, "reader");
                 var session = connection.createSession()) {
             expect(true, () -> session.createConsumer(session.createTopic("news.today")));
@@ -368,7 +368,7 @@ final class PermissionsTest {
     }
 
     @Test
-    void aWildcardDoesNotReachWhatAManagerHasKeptForOthers() throws JMSException {
+    void wildcardCannotReadAddressesRestrictedAtRuntime() throws JMSException {
         try (var connection = connect(Jms.CORE, "reader");
                 var session = connection.createSession()) {
             expect(true, () -> session.createConsumer(session.createTopic("news.late.#")));
@@ -395,7 +395,7 @@ final class PermissionsTest {
 
     @ParameterizedTest
     @EnumSource
-    void whoAsksGetsAnAnswerWithoutFurtherPermissions(Jms client) throws JMSException {
+    void requestReplyNeedsNoAdditionalPermissions(Jms client) throws JMSException {
         try (var asking = connect(client, "writer");
                 var answering = connect(client, "reader");
                 var asker = asking.createSession();
@@ -418,7 +418,7 @@ final class PermissionsTest {
 
     @ParameterizedTest
     @EnumSource
-    void usersOfArtemisHaveTheirPasswordsAndRoles(Jms client) throws JMSException {
+    void importedArtemisUsersKeepPasswordsAndRoles(Jms client) throws JMSException {
         try (var connection = connect(client, "moved");
                 var session = connection.createSession()) {
             expect(true, () -> session.createConsumer(session.createQueue("orders")));
@@ -433,7 +433,7 @@ final class PermissionsTest {
     }
 
     @Test
-    void aHashSignsNothing() throws IOException {
+    void hashedKeyCannotSignRequests() throws IOException {
         var stored = CredentialFile.open(node.home().credentials(), System::nanoTime)
                 .find("AKIDmoved")
                 .orElseThrow();
@@ -446,7 +446,7 @@ final class PermissionsTest {
     }
 
     @Test
-    void onlyAdministratorsActAsAnotherBroker() throws Exception {
+    void onlyAdministratorsCanActAsAnotherBroker() throws Exception {
         var mirror = new SenderOptions().desiredCapabilities("amq.mirror");
         for (var who : List.of("everywhere", "writer")) {
             try (var client = Client.create();
@@ -465,7 +465,7 @@ final class PermissionsTest {
 
     @ParameterizedTest
     @EnumSource
-    void whoLosesARoleLosesTheConnectionsThatUseIt(Jms client) throws JMSException {
+    void losingRoleClosesUsersConnections(Jms client) throws JMSException {
         credential("set", "AKIDleaver", "--role=reader");
         var isClosed = new CompletableFuture<JMSException>();
         try (var connection = connect(client, "leaver");
@@ -490,7 +490,7 @@ final class PermissionsTest {
     }
 
     @Test
-    void classicClientsDoWhatTheirRolesAllow() throws Exception {
+    void rolesAreEnforcedForClassicClients() throws Exception {
         try (var writer = classic("writer", "writer");
                 var session = writer.createSession()) {
             var orders = session.createQueue("orders");
@@ -506,7 +506,7 @@ final class PermissionsTest {
     }
 
     @Test
-    void aClassicClientEndsNoSubscriptionOfOthers() throws Exception {
+    void classicClientCannotDeleteOthersSubscription() throws Exception {
         try (var owner = classic("queues", "billing");
                 var session = owner.createSession()) {
             session.createDurableSubscriber(session.createTopic("invoices"), "all")
@@ -533,7 +533,7 @@ final class PermissionsTest {
 
     @Test
     @Order(WHILE_THERE_IS_ROOM)
-    void stompClientsAreRefused() throws IOException {
+    void stompOperationsWithoutPermissionAreRejected() throws IOException {
         try (var stomp = new Stomp("AKIDwriter")) {
             assertThat(stomp.say("SUBSCRIBE\nid:1\ndestination:orders\nreceipt:r"))
                     .startsWith("ERROR");
@@ -550,7 +550,7 @@ final class PermissionsTest {
 
     @Test
     @Order(WHILE_THERE_IS_ROOM)
-    void aRefusedCmqCallReachesTheLogToo() {
+    void deniedCmqCallIsLogged() {
         assertThat(call("auditor", "ClearQueue queueName=orders")).isEqualTo("4000 10461");
         assertThat(call("auditor", "ClearQueue queueName=orders")).isEqualTo("4000 10461");
 
@@ -561,7 +561,7 @@ final class PermissionsTest {
 
     @Test
     @Order(WHILE_THERE_IS_ROOM)
-    void mqttClientsAreRefused() throws IOException {
+    void mqttSubscriptionWithoutPermissionIsRejected() throws IOException {
         assertThat(subscribe("AKIDreader", "news/today")).isEqualTo(0);
         assertThat(subscribe("AKIDreader", "news/secret")).isEqualTo(0x80);
         assertThat(log.lines()).singleElement().asString().contains("consume on address news.secret");

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests CMQ's RewindQueue action on a complete node. */
 class RewindQueueTest {
     @Test
-    void whatWasDeletedComesAgain(@TempDir Path directory) throws Exception {
+    void rewindReplaysDeletedMessages(@TempDir Path directory) throws Exception {
         try (var node = new TestNode(directory, xml -> xml);
                 var cmq = node.cmq()) {
             cmq.createQueue("orders", Map.of("rewindSeconds", "600")).join();

@@ -96,7 +96,7 @@ final class StompTest {
 
     @ParameterizedTest
     @CsvSource({"client, c", "client-individual, a c"})
-    void anAckCoversWhatItsModeSays(String mode, String left) throws Exception {
+    void ackScopeDependsOnAckMode(String mode, String left) throws Exception {
         var client = subscribed(queue + " ack:" + mode);
         client.send(queue, "a", "b", "c");
 
@@ -108,7 +108,7 @@ final class StompTest {
 
     @ParameterizedTest
     @CsvSource({"1.2, client, a b", "1.2, client-individual, b", "1.1, client-individual, b"})
-    void aNackRedelivers(String version, String mode, String redelivered) throws Exception {
+    void nackRedeliversMessage(String version, String mode, String redelivered) throws Exception {
         var client = connect(Port.CORE, user, version);
         client.confirm("SUBSCRIBE id:1 ack:" + mode + " " + queue);
         client.send(queue, "a", "b", "c");
@@ -127,7 +127,7 @@ final class StompTest {
     /** Runs with and without {@code rewindSeconds}, which causes the messages to be paged. */
     @ParameterizedTest
     @ValueSource(ints = {0, 600})
-    void aMessageThatIsNackedTooOftenIsDeadLettered(int rewindSeconds) throws Exception {
+    void messageNackedTooOftenIsDeadLettered(int rewindSeconds) throws Exception {
         user.call("CreateQueue queueName=" + name + "-dead");
         user.call(
                 "CreateQueue queueName=%1$s deadLetterQueueName=%1$s-dead policy=0 maxReceiveCount=3 rewindSeconds=%2$d"
@@ -149,7 +149,7 @@ final class StompTest {
         "NACK, ABORT, input, ''",
         "NACK, COMMIT, input, output"
     })
-    void aTransactionCoversSendsAcksAndNacks(String settle, String end, String input, String output) throws Exception {
+    void transactionCoversSendsAcksAndNacks(String settle, String end, String input, String output) throws Exception {
         var client = subscribed(queue + " ack:client-individual");
         client.send(queue, "input");
         client.confirm("BEGIN transaction:t");
@@ -167,7 +167,7 @@ final class StompTest {
     }
 
     @Test
-    void aTransactionMayAcknowledgeMoreThanTheWindowAndEndsWithItsConnection() throws Exception {
+    void transactionCanAckBeyondWindowAndRollsBackOnDisconnect() throws Exception {
         var client = subscribed(queue + " ack:client consumer-window-size:0");
         client.send(queue, "a", "b", "c");
         client.confirm("BEGIN transaction:t");
@@ -181,14 +181,14 @@ final class StompTest {
     }
 
     @Test
-    void aSendInAnUnknownTransactionIsRejected() throws Exception {
+    void sendInUnknownTransactionIsRejected() throws Exception {
         assertError(connect().request("SEND transaction:typo " + queue, "x"), "Transaction typo is not open");
     }
 
     /** Covers both versions, because 1.2 closes the connection after an error and 1.1 does not. */
     @ParameterizedTest
     @ValueSource(strings = {"1.1", "1.2"})
-    void aTransactionWithARejectedFrameStoresNothing(String version) throws Exception {
+    void transactionWithRejectedFrameStoresNothing(String version) throws Exception {
         var client = connect(Port.CORE, user, version);
 
         client.writeRaw(
@@ -205,7 +205,7 @@ final class StompTest {
     }
 
     @Test
-    void receiptsArriveInOrderAndWhatTheyConfirmSurvivesARestart() throws Exception {
+    void receiptsArriveInOrderAndConfirmedFramesSurviveRestart() throws Exception {
         var subscriber = subscribed(topic + " durable-subscription-name:news");
         subscriber.confirm("UNSUBSCRIBE id:1");
         var consumer = subscribed(queue + "-in ack:client-individual");
@@ -236,7 +236,7 @@ final class StompTest {
     }
 
     @Test
-    void aWindowDoesNotStopASubscriptionWithoutAcknowledgements() throws Exception {
+    void prefetchWindowDoesNotStallAutoAckSubscription() throws Exception {
         var client = subscribed(queue + " activemq.prefetchSize:1");
 
         client.send(queue, "a", "b");
@@ -274,7 +274,7 @@ final class StompTest {
     }
 
     @Test
-    void aQueueAndATopicOfOneNameStayApart() throws Exception {
+    void queueAndTopicWithSameNameStaySeparate() throws Exception {
         var worker = subscribed(queue);
         var one = subscribed(topic);
         var two = subscribed(topic + " selector:n='2' no-local:true");
@@ -293,7 +293,7 @@ final class StompTest {
     }
 
     @Test
-    void aTenantResumesAndEndsADurableSubscription() throws Exception {
+    void tenantCanResumeAndDeleteDurableSubscription() throws Exception {
         var tenant = shared.tenant("");
         var news = "destination:/topic/" + tenant.address("news");
         var subscribe = "SUBSCRIBE id:1 durable-subscription-name:d " + news;
@@ -312,7 +312,7 @@ final class StompTest {
     }
 
     @Test
-    void aDurableSubscriptionThatWasStoredAsAnycastIsRepaired() throws Exception {
+    void durableSubscriptionStoredAsAnycastIsRepaired() throws Exception {
         var client = connect();
         client.send("destination:/queue/%1$s\\c\\c%1$sapp.d".formatted(name), "stored");
 
@@ -323,7 +323,7 @@ final class StompTest {
     }
 
     @Test
-    void endingASubscriptionDeletesNoQueueOfThatName() throws Exception {
+    void unsubscribeDoesNotDeleteQueueWithSameName() throws Exception {
         var client = connect();
         client.send(queue + "app.orders", "order");
 
@@ -333,7 +333,7 @@ final class StompTest {
     }
 
     @Test
-    void aJmsServiceAnswersAStompRequest() throws Exception {
+    void jmsServiceRepliesToStompRequest() throws Exception {
         var client = subscribed(queue + "-replies");
         client.send(queue + " reply-to:/queue/" + name + "-replies", "question");
 
@@ -368,7 +368,7 @@ final class StompTest {
     }
 
     @Test
-    void aLargeMessageIsStored() throws Exception {
+    void largeMessageIsStored() throws Exception {
         var body = "0123456789".repeat(2_000_000);
         var client = connect();
 
@@ -379,7 +379,7 @@ final class StompTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"2000000000", "2147483647", "1 content-length:2147483647", "-5", "many"})
-    void anImpossibleLengthIsRejectedAtOnce(String length) throws Exception {
+    void invalidContentLengthIsRejectedImmediately(String length) throws Exception {
         assertError(connect().request("SEND " + queue + " content-length:" + length, "x"), "A frame may have up to");
 
         var anonymous = open(Port.CORE);
@@ -388,7 +388,7 @@ final class StompTest {
     }
 
     @Test
-    void aTenantAtItsConnectionLimitIsToldSo() throws Exception {
+    void tenantAtConnectionLimitGetsErrorNamingTheLimit() throws Exception {
         var tenant = shared.tenant("maxConnections=1");
         connect(Port.CORE, tenant, "1.2");
 

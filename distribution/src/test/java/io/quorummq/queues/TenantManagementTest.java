@@ -48,7 +48,7 @@ final class TenantManagementTest extends OnSharedNode {
     }
 
     @Test
-    void whoManagesATenantSeesItsClientsAndWorksOnItsTemporaryQueues() throws Exception {
+    void tenantManagerSeesItsClientsAndManagesItsTemporaryQueues() throws Exception {
         var application = shared.tenant("");
         var manager = shared.user(application.tenant, "");
         var other = shared.tenant("");
@@ -79,7 +79,7 @@ final class TenantManagementTest extends OnSharedNode {
     }
 
     @Test
-    void aTenantTakesNoAddressOverAndGoesOnlyWhenEmpty() {
+    void tenantCannotClaimExistingAddressAndIsDeletedOnlyWhenEmpty() {
         shared.user("default", "").call("DeclareQueue queueName=EU.sales");
         assertThat(shared.refusalOf("tenant create eu")).contains("EU.sales");
         assertThat(shared.refusalOf("tenant create activemq")).contains("any name except");
@@ -96,7 +96,7 @@ final class TenantManagementTest extends OnSharedNode {
     }
 
     @Test
-    void nobodyInheritsTheMovesAndTracesOfADeletedTenant() {
+    void movesAndTracesOfDeletedTenantAreNotInherited() {
         var old = shared.tenant("");
         old.call("CreateQueue queueName=q trace=1");
         old.call("SendMessage queueName=q msgBody=x");
@@ -119,7 +119,7 @@ final class TenantManagementTest extends OnSharedNode {
     }
 
     @Test
-    void definitionsAreThoseOfOneTenant(@TempDir Path directory) throws IOException {
+    void definitionsAreScopedToOneTenant(@TempDir Path directory) throws IOException {
         var from = shared.tenant("");
         var to = shared.tenant("");
         var file = directory.resolve("definitions.json");

@@ -23,7 +23,7 @@ final class TenantMetricsTest {
     private static final String ADMIN_PLUGIN = "io.quorummq.admin.AdminPlugin\">";
 
     @Test
-    void eachSeesItsOwnAndAnOperatorAll(@TempDir Path directory) throws Exception {
+    void tenantSeesOwnMetricsAndOperatorSeesAll(@TempDir Path directory) throws Exception {
         try (var shared = new SharedNode(directory, xml -> xml)) {
             var first = shared.tenant("maxQueues=7");
             var second = shared.tenant("");
@@ -52,7 +52,7 @@ final class TenantMetricsTest {
     }
 
     @Test
-    void withoutPublicMetricsThereAreNoneWithoutALogin(@TempDir Path directory) throws Exception {
+    void metricsRequireLoginWhenPublicMetricsAreDisabled(@TempDir Path directory) throws Exception {
         try (var shared = new SharedNode(
                 directory,
                 xml -> xml.replace(ADMIN_PLUGIN, ADMIN_PLUGIN + "<property key='public-metrics' value='false'/>"))) {

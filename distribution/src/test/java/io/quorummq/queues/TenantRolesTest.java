@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 final class TenantRolesTest extends OnSharedNode {
     @Test
-    void aRoleForEveryAddressEndsAtItsTenant() throws Exception {
+    void wildcardRoleIsLimitedToItsTenant() throws Exception {
         shared.command("tenant create acme");
         shared.command("queue create orders --tenant acme");
         var administrator = shared.user("acme", "--role=quorummq-admin");

@@ -42,7 +42,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("slow")
 final class TenantsTest extends OnSharedNode {
     @Test
-    void namesListsAndCountsAreApartAndOutliveTheLeader() throws Exception {
+    void namesListsAndCountsAreIsolatedAndSurviveFailover() throws Exception {
         var both = List.of(shared.tenant("maxQueues=7"), shared.tenant(""));
         for (var user : both) {
             user.call("CreateQueue queueName=orders trace=1");
@@ -72,7 +72,7 @@ final class TenantsTest extends OnSharedNode {
     }
 
     @Test
-    void whatAnotherHasIsNotThereOverHttp() throws Exception {
+    void otherTenantsResourcesAreInvisibleOverHttp() throws Exception {
         var owner = shared.tenant("");
         var other = shared.tenant("");
         owner.call("CreateQueue queueName=secret");
@@ -112,7 +112,7 @@ final class TenantsTest extends OnSharedNode {
 
     @ParameterizedTest
     @EnumSource
-    void clientIdsAndSubscriptionsAreApart(Jms client) throws Exception {
+    void clientIdsAndSubscriptionsAreIsolated(Jms client) throws Exception {
         var both = List.of(shared.tenant(""), shared.tenant(""));
         var sessions =
                 List.of(both.get(0).session(client, "billing"), both.get(1).session(client, "billing"));
@@ -145,7 +145,7 @@ final class TenantsTest extends OnSharedNode {
 
     @ParameterizedTest
     @EnumSource(names = {"CORE", "OPENWIRE"})
-    void whatAnotherHasIsRefusedAsWhatNobodyHas(Jms client) throws Exception {
+    void otherTenantsAddressFailsLikeNonexistentOne(Jms client) throws Exception {
         var owner = shared.tenant("");
         var other = shared.tenant("");
         owner.call("CreateQueue queueName=here");
@@ -176,7 +176,7 @@ final class TenantsTest extends OnSharedNode {
     }
 
     @Test
-    void soItIsForPlainAmqp() throws Exception {
+    void otherTenantsAddressIsNotFoundOverPlainAmqp() throws Exception {
         var owner = shared.tenant("");
         var other = shared.tenant("");
         owner.call("CreateQueue queueName=here");
@@ -198,7 +198,7 @@ final class TenantsTest extends OnSharedNode {
     }
 
     @Test
-    void soItIsForStompAndMqttIsRefused() throws Exception {
+    void stompHidesOtherTenantsAndMqttRejectsTenantUsers() throws Exception {
         var owner = shared.tenant("");
         var other = shared.tenant("");
         owner.call("CreateQueue queueName=some");
@@ -250,7 +250,7 @@ final class TenantsTest extends OnSharedNode {
     }
 
     @Test
-    void oddNamesLeadNowhere() throws Exception {
+    void craftedNamesCannotEscapeTenant() throws Exception {
         var user = shared.tenant("");
         var other = shared.tenant("");
         try (var locator = ActiveMQClient.createServerLocator("tcp://127.0.0.1:" + shared.node.port(Port.CORE));
@@ -270,7 +270,7 @@ final class TenantsTest extends OnSharedNode {
     }
 
     @Test
-    void aCoreSubscriberGoesOnWithTheNextLeader() throws Exception {
+    void coreSubscriberResumesOnNextLeader() throws Exception {
         var user = shared.tenant("");
         try (var factory = new ActiveMQConnectionFactory(
                         "tcp://127.0.0.1:" + shared.node.port(Port.CORE) + "?reconnectAttempts=-1&retryInterval=100");
@@ -285,7 +285,7 @@ final class TenantsTest extends OnSharedNode {
     }
 
     @Test
-    void theOpenBranchOfAnotherIsNotThere() throws Exception {
+    void otherTenantsOpenXaBranchIsInvisible() throws Exception {
         var xid = new XidImpl(new byte[] {1}, 1, new byte[] {2});
         try (var factory = new ActiveMQConnectionFactory("tcp://127.0.0.1:" + shared.node.port(Port.CORE));
                 var own = factory.createXAConnection(shared.tenant("").id, SharedNode.KEY);
@@ -300,7 +300,7 @@ final class TenantsTest extends OnSharedNode {
     }
 
     @Test
-    void nobodyMakesAQueueWithoutASession() throws Exception {
+    void queueCannotBeCreatedWithoutSession() throws Exception {
         var user = shared.tenant("");
         try (var locator = ActiveMQClient.createServerLocator("tcp://127.0.0.1:" + shared.node.port(Port.CORE));
                 var factory = locator.createSessionFactory()) {

@@ -74,7 +74,7 @@ final class TraceTest {
     }
 
     @Test
-    void aMessageIsFollowedToItsDeadLetterQueue() {
+    void messageIsTracedToItsDeadLetterQueue() {
         create("dead");
         call(
                 "CreateQueue queueName=jobs trace=true visibilityTimeout=1 deadLetterQueueName=dead policy=0 maxReceiveCount=1");
@@ -94,7 +94,7 @@ final class TraceTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"CORE", "AMQP", "OPENWIRE"})
-    void jmsMessagesAreFoundByTheirIdAndOnlyWhatWasCommittedCounts(String protocol) throws JMSException {
+    void jmsMessagesAreFoundByIdAndOnlyCommittedOnesAreTraced(String protocol) throws JMSException {
         create(protocol);
         try (var connection = connect(protocol)) {
             var session = connection.createSession(true, Session.SESSION_TRANSACTED);
@@ -123,7 +123,7 @@ final class TraceTest {
     }
 
     @Test
-    void aMessageKeepsItsIdAndItsTraceOverALongDelayAndARestart() {
+    void messageKeepsIdAndTraceAcrossLongDelayAndRestart() {
         create("later");
         var id = cmq.sendMessage("later", "x", Duration.ofMinutes(10)).join();
         awaitStages("queueName=later", "produced stored");
@@ -136,7 +136,7 @@ final class TraceTest {
     }
 
     @Test
-    void expiredAndClearedMessagesAreToldApart() {
+    void expiredAndClearedMessagesAreDistinguished() {
         create("ends");
         send("ends");
         cmq.clearQueue("ends").join();
@@ -151,7 +151,7 @@ final class TraceTest {
     }
 
     @Test
-    void aRewindIsPartOfTheMessagesThatItBringsBack() {
+    void rewindAppearsInTracesOfReplayedMessages() {
         call("CreateQueue queueName=again trace=1 rewindSeconds=600");
         var id = send("again");
         take("again");
@@ -164,7 +164,7 @@ final class TraceTest {
     }
 
     @Test
-    void aTopicTellsOfEachSubscription() throws IOException {
+    void topicTraceCoversEachSubscription() throws IOException {
         var posts = new AtomicInteger();
         try (var endpoint = new TestEndpoint(() -> posts.incrementAndGet() == 1 ? 500 : 200)) {
             create("news");
@@ -185,7 +185,7 @@ final class TraceTest {
     }
 
     @Test
-    void theCommandSaysThatATraceIsOffAndShowsItOnceItIsOn() {
+    void commandReportsDisabledTraceAndShowsEnabledOne() {
         call("CreateQueue queueName=shown");
         send("shown");
         assertThat(type("trace shown")).contains("quorummq queue set shown trace=1");
@@ -204,7 +204,7 @@ final class TraceTest {
     }
 
     @Test
-    void spansJoinTheTraceOfTheSender() throws JMSException {
+    void spansJoinProducersTrace() throws JMSException {
         var trace = "0af7651916cd43dd8448eb211c80319c";
         var sender = "b7ad6b7169203331";
         create("spans");
@@ -239,7 +239,7 @@ final class TraceTest {
     QueryMessageTrace queueName=DLQ cursor=next             | the nextCursor of a previous response
     SetQueueAttributes queueName=DLQ trace=yes              | 1 or true, 0 or false
     """)
-    void whatIsWrongIsNamed(String request, String refusal) {
+    void errorNamesInvalidParameter(String request, String refusal) {
         assertThatThrownBy(() -> call(request)).hasMessageContaining(refusal);
     }
 

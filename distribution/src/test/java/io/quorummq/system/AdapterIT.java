@@ -48,7 +48,7 @@ final class AdapterIT {
     }
 
     @Test
-    void theSecondHostIsFoundWhenTheFirstIsDead() throws Exception {
+    void connectsToSecondHostWhenFirstIsDown() throws Exception {
         try (var context = factory().createContext();
                 var cmq = node.cmq()) {
             context.createProducer().send(context.createQueue("found"), "by JMS");
@@ -90,7 +90,7 @@ final class AdapterIT {
     }
 
     @Test
-    void delayAndTagsGoWithTheMessage() throws Exception {
+    void delayAndTagsAreSentWithMessage() throws Exception {
         try (var context = factory().createContext();
                 var cmq = node.cmq()) {
             cmq.createQueue("delayed", Map.of()).get(SOON, TimeUnit.MILLISECONDS);
@@ -110,7 +110,7 @@ final class AdapterIT {
     }
 
     @Test
-    void aWrongKeyIsRefusedAtOnce() throws Exception {
+    void wrongKeyIsRejectedImmediately() throws Exception {
         var wrong = new QuorumMqConnectionFactory(uri, node.credential().secretId(), "not the key");
         assertThatThrownBy(() -> {
                     try (var context = wrong.createContext()) {
@@ -124,7 +124,7 @@ final class AdapterIT {
     }
 
     @Test
-    void aConnectionOutlivesAKillOfTheNode() throws Exception {
+    void connectionSurvivesNodeKill() throws Exception {
         try (var context = factory().createContext();
                 var cmq = node.cmq()) {
             var queue = context.createQueue("outlived");

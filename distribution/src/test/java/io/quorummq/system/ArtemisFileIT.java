@@ -26,7 +26,7 @@ class ArtemisFileIT {
             Path.of("..", "core", "src", "test", "resources", "artemis-instance", "broker.xml");
 
     @Test
-    void threeNodesServeByTheSameFile(@TempDir Path directory) throws Exception {
+    void threeNodesServeWithSameArtemisBrokerXml(@TempDir Path directory) throws Exception {
         TestCluster.in(directory).with(Set.of(Need.NETWORK)).use(cluster -> {
             for (var node : cluster.nodes()) {
                 Files.copy(FILE, node.home().resolve("etc/broker.xml"), StandardCopyOption.REPLACE_EXISTING);

@@ -34,7 +34,7 @@ final class BacklogIT {
 
     @Test
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
-    void aBacklogLargerThanTheHeapsIsDrainedOnceAndGivesDisksAndHeapsBack(@TempDir Path directory) throws Exception {
+    void backlogLargerThanHeapIsDrainedOnceAndFreesDiskAndHeap(@TempDir Path directory) throws Exception {
         TestCluster.in(directory, HEAP).use(cluster -> {
             cluster.startAll();
             cluster.awaitWhole(TestCluster.PATIENCE);

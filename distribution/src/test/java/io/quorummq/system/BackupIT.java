@@ -31,7 +31,7 @@ final class BackupIT {
 
     @Test
     @Timeout(value = 6, unit = TimeUnit.MINUTES)
-    void everythingAcknowledgedBeforeABackupUnderLoadIsInTheRestoredCluster(@TempDir Path directory) throws Exception {
+    void restoredClusterHasAllMessagesAcknowledgedBeforeBackup(@TempDir Path directory) throws Exception {
         var backup = directory.resolve("backup");
         try (var first = TestCluster.in(directory.resolve("first")).create()) {
             start(first);

@@ -53,7 +53,7 @@ class BadInputIT {
             \\$\\{quorummq.cmq.port:8080\\}                | eighty                                      | eighty
             61616\\}\\?protocols=CORE,AMQP                | 61616}?protocols=CORE,OPENWIRES             | OPENWIRES
             """)
-    void brokenConfigurationIsOneLineAndChangesNothing(String pattern, String replacement, String named)
+    void invalidConfigurationIsReportedInOneLineAndChangesNothing(String pattern, String replacement, String named)
             throws Exception {
         var file = home.resolve("etc/broker.xml");
         var text = Files.readString(file, UTF_8);
@@ -64,12 +64,12 @@ class BadInputIT {
     }
 
     @Test
-    void aBrokenCredentialFileIsOneLineAndChangesNothing() throws Exception {
+    void invalidCredentialFileIsReportedInOneLineAndChangesNothing() throws Exception {
         refusedWith(home.resolve("etc/credential"), "no credential at all\u0000", "etc/credential");
     }
 
     @Test
-    void aHomeThatCannotBeWrittenIsRefused() throws Exception {
+    void unwritableInstanceDirectoryIsRejected() throws Exception {
         refused(Path.of("/proc/quorummq-home"), "/proc/quorummq-home");
         refused(
                 Files.writeString(directory.resolve("file"), "x"),

@@ -35,7 +35,7 @@ final class ClientCommandsIT {
         """;
 
     @Test
-    void theyHaveAllTheyNeedAndLoadNoMore(@TempDir Path directory) throws Exception {
+    void clientCommandsRunWithMinimalClassPath(@TempDir Path directory) throws Exception {
         var launcher = Launcher.assembled(directory);
         var ports = Launcher.freePorts();
         assertThat(launcher.run(Stream.concat(Stream.of("create", "quorummq-data", "--tls"), ports.stream())

@@ -50,8 +50,7 @@ final class ClockIT {
     private static final Duration EARLY_MAX = Duration.ofMillis(500);
 
     @Test
-    void whatWasPromisedForATimeComesAtItsTimeThoughTheClocksOfSingleNodesJump(@TempDir Path directory)
-            throws Exception {
+    void delaysAndLeasesStayOnTimeWhenNodeClocksJump(@TempDir Path directory) throws Exception {
         TestCluster.in(directory).with(Set.of(Need.CLOCK)).use(cluster -> {
             cluster.startAll();
             cluster.awaitWhole(PATIENCE);

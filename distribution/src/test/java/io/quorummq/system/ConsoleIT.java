@@ -93,7 +93,7 @@ final class ConsoleIT {
 
     @Test
     @Order(1)
-    void everyScreenShowsWhatTheClusterHas() throws Exception {
+    void everyScreenShowsClusterState() throws Exception {
         open(follower()).sees("Log in").screenshot("login");
         browser.press("operator", Keys.TAB, "wrong", Keys.ENTER).sees("Invalid user name or key.");
         assertThat(logs()).contains("Console login of \"operator\" from 127.0.0.1 refused", "console    http://");
@@ -142,7 +142,7 @@ final class ConsoleIT {
     }
 
     @Test
-    void aQueueIsMadeFilledBrowsedPurgedAndDeleted() {
+    void queueIsCreatedFilledBrowsedPurgedAndDeleted() {
         logIn(follower(), OPERATOR)
                 .click("Queues")
                 .click("New queue…")
@@ -174,7 +174,7 @@ final class ConsoleIT {
     }
 
     @Test
-    void aQueueIsChangedRewoundAndTraced() throws Exception {
+    void queueIsChangedRewoundAndTraced() throws Exception {
         var cmq = shop.cmq();
         cmq.sendMessage("invoices", "invoice 1", Duration.ZERO).join();
         var received =
@@ -227,7 +227,7 @@ final class ConsoleIT {
     }
 
     @Test
-    void deadLettersArePutBackMovedAndDiscarded() throws Exception {
+    void deadLettersAreRedrivenMovedAndDiscarded() throws Exception {
         var bodies = shop.failOn("com.acme.payments", 24);
         shop.call("DeclareQueue", Map.of("queueName", "parked"));
         logIn(follower(), OPERATOR).click("Dead letters").click("Browse 24");
@@ -258,7 +258,7 @@ final class ConsoleIT {
     }
 
     @Test
-    void deadLettersThatTwoOperatorsPutBackAtOnceArriveOnce() throws Exception {
+    void deadLettersRedrivenByTwoOperatorsAtOnceArriveOnce() throws Exception {
         var bodies = shop.failOn("com.acme.refunds", 60);
         var colleague = ConsoleClient.of(leader().at(Port.ADMIN))
                 .loggedIn(cluster.access().credential());
@@ -278,7 +278,7 @@ final class ConsoleIT {
     }
 
     @Test
-    void namesAndBodiesStayText() {
+    void markupInNamesAndBodiesIsShownAsText() {
         var name = MARKUP + "\"&tab=%/?";
         var noImage = "!document.querySelector('main img, main script')";
         logIn(follower(), OPERATOR)
@@ -304,7 +304,7 @@ final class ConsoleIT {
     }
 
     @Test
-    void aUserWithFewRightsSeesAndDoesLittleUntilRemoved() throws Exception {
+    void restrictedUserHasLimitedAccessAndIsLoggedOutWhenRemoved() throws Exception {
         logIn(follower(), OPERATOR)
                 .click("Users")
                 .click("New user…")
@@ -334,7 +334,7 @@ final class ConsoleIT {
     }
 
     @Test
-    void aSessionIsValidAndEndedOnEveryNode() throws Exception {
+    void loginAndLogoutApplyOnEveryNode() throws Exception {
         var session = ConsoleClient.of(follower().at(Port.ADMIN)).loggedIn(OPERATOR);
         var everywhere = cluster.nodes().stream()
                 .map(node -> session.at(node.at(Port.ADMIN)))
@@ -349,7 +349,7 @@ final class ConsoleIT {
     }
 
     @Test
-    void anOperatorChoosesATenantAndATenantSeesItsOwnAlone() throws Exception {
+    void operatorCanChooseTenantAndTenantSeesOnlyItself() throws Exception {
         var own = new Credential("of-globex", "keyForTests");
         for (var words : List.of(
                 "tenant create globex",
@@ -370,7 +370,7 @@ final class ConsoleIT {
 
     @Test
     @Order(Integer.MAX_VALUE)
-    void theConsoleOutlivesItsNodeTheLeaderAndTheMajority() throws Exception {
+    void consoleSurvivesLossOfItsNodeLeaderAndMajority() throws Exception {
         shop.rest();
         var first = leader();
         logIn(first, OPERATOR).sees(first.label() + " leader");

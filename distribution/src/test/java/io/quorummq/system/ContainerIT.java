@@ -35,7 +35,7 @@ final class ContainerIT {
     }
 
     @Test
-    void containerAloneIsHealthyWhileItServesWithTheCredentialOfItsEnvironment() throws Exception {
+    void standaloneContainerIsHealthyAndUsesCredentialFromEnvironment() throws Exception {
         var credential = "QUORUMMQ_SECRET_ID=AKIDalone QUORUMMQ_SECRET_KEY=not-for-the-log ";
         var healthCheck = image.inside(image.healthCheck());
 
@@ -50,7 +50,7 @@ final class ContainerIT {
     }
 
     @Test
-    void podBeyondTheMembersDoesNotBecomeABrokerOfItsOwn() throws Exception {
+    void podOutsideMembershipDoesNotStartAsSeparateBroker() throws Exception {
         var outcome = machine.attempt(image.inside("QUORUMMQ_NODE=quorummq-3 " + image.entryPoint()));
 
         assertThat(outcome.exitCode()).isEqualTo(2);
@@ -58,7 +58,7 @@ final class ContainerIT {
     }
 
     @Test
-    void podsFormAClusterThatOutlivesNewAddressesAndALostVolume() throws Exception {
+    void podsFormClusterThatSurvivesNewAddressesAndLostVolume() throws Exception {
         pods = new Pods(machine, image, "shop");
         machine.run("kubernetes/make-secrets secrets shop");
         pods.applySecret(machine.run("cat secrets/nodes.yaml"));

@@ -63,7 +63,7 @@ final class CountFailoverIT {
     private final AtomicInteger unknown = new AtomicInteger();
 
     @Test
-    void eachMessageIsDeadLetteredAfterExactlyAsManyReceivesAsItsQueueSays() throws Exception {
+    void messageIsDeadLetteredAfterExactlyMaxReceiveCount() throws Exception {
         TestCluster.in(directory).use(cluster -> {
             for (var node : cluster.nodes()) {
                 new BrokerXml(node.home()).replace("<address-settings>", pagedFromTheFirstMessageOn());

@@ -37,7 +37,7 @@ final class CrashIT {
     private static final Duration WAIT = Duration.ofSeconds(30);
 
     @Test
-    void everyPromiseIsKeptAndLeasesHoldOverAKillUnderLoad(@TempDir Path directory) throws Exception {
+    void guaranteesAndLeasesHoldAcrossKillUnderLoad(@TempDir Path directory) throws Exception {
         var history = new History(System::nanoTime);
         try (var node = SingleNode.in(directory)) {
             node.configure(

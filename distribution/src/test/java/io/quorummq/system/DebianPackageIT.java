@@ -16,7 +16,7 @@ final class DebianPackageIT {
     private Sandbox machine;
 
     @Test
-    void messagesOutliveUpgradeAndRemovalAndPurgeLeavesNothing(@TempDir Path scratch) throws Exception {
+    void messagesSurviveUpgradeAndRemovalAndPurgeLeavesNothing(@TempDir Path scratch) throws Exception {
         Prerequisite.programs("dpkg", "systemd-analyze");
         try (var booted = Sandbox.boot(scratch)) {
             machine = booted;

@@ -61,8 +61,7 @@ final class DelayFailoverIT {
 
     @Test
     @Timeout(value = 6, unit = TimeUnit.HOURS)
-    void everyAcknowledgedMessageComesAfterItsDelayOverThreeDeathsOfLeadersAndOneOfAll(@TempDir Path directory)
-            throws Exception {
+    void delayedMessagesSurviveThreeLeaderKillsAndFullClusterKill(@TempDir Path directory) throws Exception {
         TestCluster.in(directory, "-Xmx" + HEAP).use(cluster -> {
             for (var node : cluster.nodes()) {
                 new BrokerXml(node.home())

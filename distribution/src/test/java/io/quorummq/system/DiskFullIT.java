@@ -53,7 +53,7 @@ class DiskFullIT {
     private final ExecutorService clients = Executors.newCachedThreadPool();
 
     @Test
-    void sendsAreRefusedOnAFullDiskWhileConsumersGoOnAndAllResumesWithRoom() throws Exception {
+    void fullDiskRejectsSendsButNotConsumersAndRecoversWithSpace() throws Exception {
         try (var node = nodeOnADisk()) {
             node.configure("<max-size-bytes>[^<]*</max-size-bytes>", "<max-size-bytes>400K</max-size-bytes>");
             node.start();
@@ -86,7 +86,7 @@ class DiskFullIT {
     }
 
     @Test
-    void aNodeWhoseDiskIsFullToTheLastByteClosesAndOpensAgainByItself() throws Exception {
+    void nodeWithCompletelyFullDiskSuspendsAndResumesAutomatically() throws Exception {
         try (var node = nodeOnADisk()) {
             node.start();
             try (var cmq = node.cmq();

@@ -67,7 +67,7 @@ class FaultyBuildIT {
     Path directory;
 
     @Test
-    void everyPromiseThatABrokerBreaksToOneMessageIsFoundOutAndNoneThatItKeeps() throws Exception {
+    void checkerDetectsEveryInjectedViolationWithoutFalsePositives() throws Exception {
         var build = FaultyBuild.in(directory.resolve("faulty"));
         var crimes = FaultyOrders.in(directory.resolve("crimes"), List.copyOf(CRIMES.keySet()));
         var none = FaultyOrders.in(directory.resolve("none"), List.of());

@@ -53,7 +53,7 @@ final class ForeignClientsIT {
 
     @ParameterizedTest
     @CsvSource({"qpid, amqp://127.0.0.1:, AMQP", "artemis, tcp://127.0.0.1:, CORE"})
-    void aJavaxJmsApplicationAnswersWhatHttpAsks(String client, String url, Port port) throws Exception {
+    void javaxJmsApplicationRepliesToMessagesSentOverHttp(String client, String url, Port port) throws Exception {
         var program = ForeignProgram.compiled("javax-jms", directory);
         try (var cmq = node.cmq()) {
             var requests = client + "-requests";
@@ -78,7 +78,7 @@ final class ForeignClientsIT {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aSpringBootApplicationAnswersWhatHttpAsks(boolean byAdapter) throws Exception {
+    void springBootApplicationRepliesToMessagesSentOverHttp(boolean byAdapter) throws Exception {
         var program = ForeignProgram.compiled("spring-boot", directory, adapter());
         try (var cmq = node.cmq()) {
             var requests = "spring-requests-" + byAdapter;
@@ -100,7 +100,7 @@ final class ForeignClientsIT {
 
     /** Uses the setting that docs/clients.md recommends. */
     @Test
-    void aSpringBootApplicationReadsLargeMessagesByItsTemplate() throws Exception {
+    void springBootApplicationReceivesLargeMessagesWithJmsTemplate() throws Exception {
         var program = ForeignProgram.compiled("spring-boot", directory, adapter());
         var arguments = artemisProperties("?minLargeMessageSize=8000000").toArray(String[]::new);
 
@@ -115,7 +115,7 @@ final class ForeignClientsIT {
      * lost in the next crash.
      */
     @Test
-    void whatAnAmqpClientGotAcceptedIsThereAfterAKill() throws Exception {
+    void acceptedAmqpMessagesSurviveKill() throws Exception {
         try (var client = Client.create();
                 var connection = connect(client);
                 var sender = connection.openSender("amqp-default")) {

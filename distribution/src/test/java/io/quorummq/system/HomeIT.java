@@ -27,7 +27,7 @@ final class HomeIT {
     private Path directory;
 
     @Test
-    void aCreatedInstanceRunsStopsOnSigtermAndKeepsItsMessages() throws Exception {
+    void createdInstanceRunsStopsOnSigtermAndKeepsMessages() throws Exception {
         var launcher = Launcher.assembled(directory)
                 .with(Map.of("QUORUMMQ_SECRET_ID", "AKIDfromTheEnvironment", "QUORUMMQ_SECRET_KEY", "itsKey"));
         var instance = directory.resolve("instance of mine");
@@ -61,7 +61,7 @@ final class HomeIT {
 
     /** The instance's launcher refers to the installation that created it, which no longer exists. */
     @Test
-    void anInstanceOfTheOldReleaseGoesOnWithTheInstallationThatIsNamed() throws Exception {
+    void instanceOfOldReleaseRunsWithSpecifiedInstallation() throws Exception {
         OldFiles.LEVEL_1.unpack("one-node", directory);
         var launcher = Launcher.of(directory.resolve("n1/bin/quorummq"), directory);
         var lost = launcher.run("run");
@@ -81,7 +81,7 @@ final class HomeIT {
     }
 
     @Test
-    void aFirstStartSaysForWhomItWaitsAndIsStoppedCleanly() throws Exception {
+    void firstStartReportsAwaitedNodesAndStopsCleanly() throws Exception {
         var launcher = Launcher.assembled(directory);
         var cluster = directory.resolve("cluster");
         assertThat(launcher.run("create", cluster.toString(), "--nodes", "3").exitCode())
@@ -111,7 +111,7 @@ final class HomeIT {
         "nothing, nothing",
         "credential list, no instance directory"
     })
-    void wrongUsageIsOneClearLine(String words, String named) throws Exception {
+    void usageErrorIsReportedInOneLine(String words, String named) throws Exception {
         var outcome = Launcher.assembled(directory).run(words.split(" "));
 
         assertThat(outcome.exitCode()).isEqualTo(2);
@@ -122,7 +122,7 @@ final class HomeIT {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 3})
-    void theDemoComesOutRightAndLeavesNothingBehind(int nodes) throws Exception {
+    void demoSucceedsAndLeavesNoFilesBehind(int nodes) throws Exception {
         var temporary = Files.createDirectory(directory.resolve("tmp"));
         var launcher = Launcher.assembled(directory)
                 .with(Map.of("QUORUMMQ_JAVA_OPTS", "-XX:-UsePerfData -Djava.io.tmpdir=" + temporary));
@@ -153,7 +153,7 @@ final class HomeIT {
     }
 
     @Test
-    void aClusterOfTwoIsMadeWithAWarning(@TempDir Path scratch) throws Exception {
+    void creatingTwoNodeClusterPrintsWarning(@TempDir Path scratch) throws Exception {
         var created = Launcher.assembled(scratch).run("create", "two", "--nodes", "2");
 
         assertThat(created.exitCode()).isZero();

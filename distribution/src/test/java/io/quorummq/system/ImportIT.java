@@ -37,7 +37,7 @@ final class ImportIT {
 
     @Test
     @Timeout(value = 6, unit = TimeUnit.MINUTES)
-    void everyMessageOfAnArtemisBrokerIsThereInOrderAfterTheLeaderWasKilled() throws Exception {
+    void importedMessagesSurviveLeaderKillInOrder() throws Exception {
         var old = OldBrokerFiles.unpack(Files.createDirectory(directory.resolve("old")));
         TestCluster.in(directory).use(cluster -> {
             var first = cluster.nodes().get(0);

@@ -89,7 +89,7 @@ final class LeaseFailoverIT {
      * deadlines.
      */
     @Test
-    void whatWasPromisedForATimeIsNeitherShortenedNorDoubledByAFailover() throws Exception {
+    void failoverNeitherShortensNorDoublesLeasesAndDelays() throws Exception {
         var credential = cluster.access().credential();
         try (var stomp = new StompScenario(credential);
                 var mqtt3 = new MqttScenario(credential, MqttTestClient.Version.MQTT3);
@@ -255,7 +255,7 @@ final class LeaseFailoverIT {
     }
 
     @Test
-    void aSendOfAnyProtocolWithAnIdOfItsOwnThatIsRepeatedAfterAFailoverIsStoredOnce() throws Exception {
+    void sendWithDeduplicationIdRetriedAfterFailoverIsStoredOnce() throws Exception {
         var byCmq = "sent-by-cmq";
         var byCore = "sent-by-core";
         var bySdk = "sent-by-sdk";

@@ -29,7 +29,7 @@ final class MemoryAlarmIT {
     private static final String KEY = TestNode.CREDENTIAL.secretKey();
 
     @Test
-    void operatorsAndClientsSeeTheAlarm(@TempDir Path directory) throws Exception {
+    void alarmIsVisibleToOperatorsAndClients(@TempDir Path directory) throws Exception {
         var launcher = Launcher.assembled(directory)
                 .with(Map.of("QUORUMMQ_SECRET_ID", USER, "QUORUMMQ_SECRET_KEY", KEY, "QUORUMMQ_JAVA_OPTS", "-Xmx256m"));
         var offset = FreePorts.offset(1, new Random());

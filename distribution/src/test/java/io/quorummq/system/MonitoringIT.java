@@ -53,7 +53,7 @@ final class MonitoringIT {
     }
 
     @Test
-    void rulesUseOnlyWhatIsExported() throws IOException {
+    void alertRulesUseOnlyExportedMetrics() throws IOException {
         var rules =
                 read("prometheus-rules.yaml").list("groups").stream().flatMap(group -> group.list("rules").stream());
 
@@ -64,7 +64,7 @@ final class MonitoringIT {
     }
 
     @Test
-    void panelsUseOnlyWhatIsExported() throws IOException {
+    void dashboardPanelsUseOnlyExportedMetrics() throws IOException {
         var queries =
                 read("grafana-dashboard.json").list("panels").stream().flatMap(panel -> panel.list("targets").stream());
 
@@ -75,7 +75,7 @@ final class MonitoringIT {
     }
 
     @Test
-    void variablesOfTheDashboardUseOnlyWhatIsExported() throws IOException {
+    void dashboardVariablesUseOnlyExportedMetrics() throws IOException {
         var queries = read("grafana-dashboard.json").list("templating.list").stream()
                 .filter(variable -> variable.text("type").equals("query"))
                 .map(variable ->
@@ -88,7 +88,7 @@ final class MonitoringIT {
     }
 
     @Test
-    void wrongNamesLabelsAndValuesAreFound() {
+    void detectsUnknownMetricsLabelsAndValues() {
         var query = "sum by (topic) (quorummq_queue_messages{state=\"ready\"}) / rate(quorummq_sent_total[5m])";
 
         assertThat(exported.unknownIn(query, "{{ $labels.node }}"))

@@ -37,7 +37,7 @@ class PluginIT {
     Path directory;
 
     @Test
-    void theExampleOfTheManualWorksForAllProtocols() throws Exception {
+    void manualExampleWorksForAllProtocols() throws Exception {
         try (var node = SingleNode.in(directory)) {
             addJar(node.home());
             var elements = blocks("xml");
@@ -87,7 +87,7 @@ class PluginIT {
         "java.lang.String, java.lang.String",
         "com.example.AuditPlugin, property queues is missing"
     })
-    void aPluginThatCannotBeLoadedStopsTheStartWithOneLineThatNamesIt(String plugin, String named) throws Exception {
+    void unloadablePluginFailsStartupWithOneLineNamingIt(String plugin, String named) throws Exception {
         var home = directory.resolve("home");
         assertThat(Launcher.assembled(directory).run("create", home.toString()).exitCode())
                 .isZero();

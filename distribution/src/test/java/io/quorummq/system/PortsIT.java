@@ -80,7 +80,7 @@ class PortsIT {
     }
 
     @Test
-    void garbageEndsTheConnection() throws Exception {
+    void garbageInputClosesConnection() throws Exception {
         var random = new Random(SEED);
         for (var port : List.of(Port.CORE, Port.AMQP, Port.CMQ, Port.ADMIN)) {
             for (int i = 0; i < 10; i++) {
@@ -99,7 +99,7 @@ class PortsIT {
     }
 
     @Test
-    void aFrameAnnouncedHugeIsNotGathered() throws Exception {
+    void doesNotBufferFrameWithHugeDeclaredSize() throws Exception {
         var hugeFrame = ByteBuffer.allocate(8)
                 .putInt(Integer.MAX_VALUE - 8)
                 .put(new byte[] {2, 1, 0, 0})
@@ -125,7 +125,7 @@ class PortsIT {
     }
 
     @Test
-    void aCorePacketThatClaimsAHugeArrayEndsItsConnection() throws Exception {
+    void corePacketDeclaringHugeArrayClosesConnection() throws Exception {
         // These packet types are a list of XA branches and parts of a large message.
         for (byte type : new byte[] {62, 73, 77}) {
             var packet = ByteBuffer.allocate(4 + 1 + 8 + 4)
@@ -142,7 +142,7 @@ class PortsIT {
     }
 
     @Test
-    void anHttpUploadToAMessagingPortIsNotGathered() throws Exception {
+    void doesNotBufferHttpUploadToMessagingPort() throws Exception {
         try (var socket = open(Port.CORE)) {
             sendWhatItTakes(socket, "POST / HTTP/1.1\r\nContent-Length: 2000000000\r\n\r\n".getBytes(US_ASCII));
 
@@ -151,7 +151,7 @@ class PortsIT {
     }
 
     @Test
-    void aSaslFrameThatCannotBeReadEndsItsConnectionAndKeepsNoThread() throws Exception {
+    void unreadableSaslFrameClosesConnectionWithoutBlockingThread() throws Exception {
         for (int i = 0; i < 8; i++) {
             try (var socket = open(Port.AMQP)) {
                 // Send a zero-length frame, followed by more data than the parser's buffer holds.
@@ -162,7 +162,7 @@ class PortsIT {
     }
 
     @Test
-    void aCorePacketBeforeTheLoginIsNotServed() throws Exception {
+    void doesNotServeCorePacketBeforeLogin() throws Exception {
         // These packet types include the create, delete and send requests of a session.
         for (byte type : new byte[] {40, 50, 61, 71, 77, 34}) {
             var packet = ByteBuffer.allocate(4 + 1 + 8 + 64)
@@ -180,7 +180,7 @@ class PortsIT {
     }
 
     @Test
-    void silentAndHalfDoneHandshakesAreEnded() throws Exception {
+    void closesIdleAndIncompleteHandshakes() throws Exception {
         var sockets = new ArrayList<Socket>();
         try {
             for (int i = 0; i < 40; i++) {
@@ -201,7 +201,7 @@ class PortsIT {
     }
 
     @Test
-    void aFreshInstallListensWhereItSaysAndNowhereElse() throws Exception {
+    void freshInstallListensOnlyOnDocumentedPorts() throws Exception {
         var documented = List.of(
                 node.port(Port.CMQ),
                 node.port(Port.CORE),

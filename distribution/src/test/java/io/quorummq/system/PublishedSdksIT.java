@@ -75,21 +75,21 @@ final class PublishedSdksIT {
     }
 
     @Test
-    void theTcpSdk() throws Exception {
+    void tcpSdkWorksOnLeaderAndFollower() throws Exception {
         for (var endpoint : endpoints) {
             assertDone(java.run(List.of("-Duser.home=" + directory), "TcpSdk", "http://" + endpoint, ID, KEY));
         }
     }
 
     @Test
-    void theCloudSdkForJava() throws Exception {
+    void javaCloudSdkWorksOnLeaderAndFollower() throws Exception {
         for (var endpoint : endpoints) {
             assertDone(java.run(List.of(), "CloudSdk", endpoint, ID, KEY, script.toString()));
         }
     }
 
     @Test
-    void bothSdksForNode() throws Exception {
+    void nodeJsSdksWorkOnLeaderAndFollower() throws Exception {
         for (var file : List.of("package.json", "cmq-sdk.js", "cloud-sdk.js")) {
             Files.copy(CLIENTS.resolve("node").resolve(file), directory.resolve(file));
         }

@@ -59,7 +59,7 @@ final class RewindFailoverIT {
     private long since;
 
     @Test
-    void everyRewindIsExact(@TempDir Path directory) throws Exception {
+    void rewindsAreExactAcrossLeaderFailures(@TempDir Path directory) throws Exception {
         var seed = TestSeed.get();
         var random = new Random(seed);
         TestCluster.in(directory).use(made -> {

@@ -55,12 +55,12 @@ final class RunIT {
     }
 
     @Test
-    void theLaunchersProcessIdIsTheNodes() {
+    void launcherProcessIdIsNodeProcessId() {
         assertThat(node.said("\\(process (\\d+)\\)")).isEqualTo(Long.toString(node.pid()));
     }
 
     @Test
-    void theCurlLineWorksAsPasted() throws Exception {
+    void printedCurlCommandWorksAsIs() throws Exception {
         var line = node.said("\n +(curl '[^']+')");
         var url = line.substring(line.indexOf('\'') + 1, line.length() - 1);
 
@@ -69,7 +69,7 @@ final class RunIT {
     }
 
     @Test
-    void everyAddressWorksAsPrinted() throws Exception {
+    void printedUrlsWorkAsIs() throws Exception {
         var credential = node.credential();
 
         try (var core = new ActiveMQConnectionFactory(node.said("core +(\\S+)"));
@@ -83,7 +83,7 @@ final class RunIT {
     }
 
     @Test
-    void aNodeOnFreePortsSaysWhereItIsAndItsKeyOnlyWhenItsHomeIsMade(@TempDir Path other) throws Exception {
+    void printsChosenPortsOnEveryStartButKeyOnlyOnFirst(@TempDir Path other) throws Exception {
         var free = new ArrayList<>(Launcher.freePorts());
         for (var i = 1; i < free.size(); i += 2) {
             free.set(i, "0");
@@ -108,7 +108,7 @@ final class RunIT {
     }
 
     @Test
-    void theCommandsOfAHomeFindItsNodeWithoutAnAddress() throws Exception {
+    void commandsFindNodeFromInstanceDirectoryWithoutEndpoint() throws Exception {
         var created = launcher.run("queue", "create", "by-home", "--home", home.toString());
         var listed = launcher.run("queue", "list", "--home", home.toString());
 
@@ -117,7 +117,7 @@ final class RunIT {
     }
 
     @Test
-    void aPortThatIsOpenToTheNetworkWithoutTlsIsWarnedOfOnce(@TempDir Path other) throws Exception {
+    void warnsOnceAboutNonLoopbackPortWithoutTls(@TempDir Path other) throws Exception {
         var open = other.resolve("home").toString();
         try (var exposed = RunningNode.start(launcher, other, "--home", open, "-Dquorummq.host=0.0.0.0")) {
             assertThat(exposed.out() + exposed.err())
@@ -127,7 +127,7 @@ final class RunIT {
     }
 
     @Test
-    void aSecondNodeOnTheSameHomeIsRefused() throws Exception {
+    void rejectsSecondNodeOnSameInstanceDirectory() throws Exception {
         var words = new ArrayList<>(List.of("run", "--home", home.toString()));
         words.addAll(Launcher.freePorts());
 
@@ -140,7 +140,7 @@ final class RunIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"--cmq-port", "--core-port", "--amqp-port", "--admin-port"})
-    void aPortInUseIsNamedWithTheOptionThatMovesIt(String option) throws Exception {
+    void reportsPortInUseWithOptionThatChangesIt(String option) throws Exception {
         var ports = new ArrayList<>(Launcher.freePorts());
         ports.set(ports.indexOf(option) + 1, node.port(option));
         var words = new ArrayList<>(
@@ -158,7 +158,7 @@ final class RunIT {
     }
 
     @Test
-    void anAddedCredentialIsGoodAtOnceAndARemovedOneIsNot() throws Exception {
+    void addingAndRemovingCredentialTakesEffectImmediately() throws Exception {
         var added = launcher.run("credential", "add", "AKIDforATest", "--home", home.toString());
         assertThat(added.err()).isEmpty();
         var key = added.out().lines().toList().get(1).replaceAll("secretKey +", "");
@@ -184,7 +184,7 @@ final class RunIT {
     }
 
     @Test
-    void theConnectionsOfARemovedCredentialEnd() throws Exception {
+    void removingCredentialClosesItsConnections() throws Exception {
         assertThat(launcher.run("credential", "add", "jms-user", "--home", home.toString())
                         .exitCode())
                 .isZero();
@@ -210,7 +210,7 @@ final class RunIT {
     }
 
     @Test
-    void nobodyLosesAConnectionWhenTheOnlyNodeStandsStillForAWhile() throws Exception {
+    void connectionsSurviveProcessPauseOfSingleNode() throws Exception {
         var lost = new CopyOnWriteArrayList<Exception>();
         var credential = node.credential();
         try (var core = new ActiveMQConnectionFactory("tcp://127.0.0.1:" + node.port("--core-port"))
@@ -236,7 +236,7 @@ final class RunIT {
     }
 
     @Test
-    void healthAndMetricsNeedNoLogin() throws Exception {
+    void healthAndMetricsRequireNoLogin() throws Exception {
         try (var client = node.client()) {
             client.createQueue("metered", Map.of()).get(10, TimeUnit.SECONDS);
             client.sendMessage("metered", "x", Duration.ZERO).get(10, TimeUnit.SECONDS);
@@ -255,7 +255,7 @@ final class RunIT {
     }
 
     @Test
-    void onlyTheOwnerCanReadWhatIsInTheHome() throws Exception {
+    void configurationFilesAreReadableOnlyByOwner() throws Exception {
         for (var name : List.of("broker.xml", "credential", "log4j2.properties")) {
             assertThat(java.nio.file.attribute.PosixFilePermissions.toString(
                             java.nio.file.Files.getPosixFilePermissions(

@@ -98,7 +98,7 @@ final class SharedQueueIT {
     }
 
     @Test
-    void aQueueThatTheSdkCreatesListsAndDeletesIsTheBrokersQueue() throws Exception {
+    void queueManagedBySdkIsBrokerQueue() throws Exception {
         var found = core.queueQuery(SimpleString.of(name));
         assertThat(found.isExists()).isTrue();
         assertThat(found.isDurable()).isTrue();
@@ -122,7 +122,7 @@ final class SharedQueueIT {
 
     @ParameterizedTest
     @EnumSource
-    void attributesThatTheSdkSetsBindJmsSenders(JmsClient client) throws Exception {
+    void attributesSetBySdkApplyToJmsProducers(JmsClient client) throws Exception {
         var meta = new QueueMeta();
         meta.maxMsgSize = 1024;
         queue.setQueueAttributes(meta);
@@ -139,7 +139,7 @@ final class SharedQueueIT {
 
     @ParameterizedTest
     @EnumSource
-    void whatTheSdkSendsJmsReceivesInOrder(JmsClient client) throws Exception {
+    void jmsReceivesSdkMessagesInOrder(JmsClient client) throws Exception {
         var texts = new ArrayList<String>();
         texts.add("héllo &=+%/?#:;\"' <x> 中文 😀\ttab\nline2 a_b");
         queue.send(texts.get(0));
@@ -153,7 +153,7 @@ final class SharedQueueIT {
 
     @ParameterizedTest
     @EnumSource
-    void aDelayOfTheSdkHoldsForJmsAndADelayOfJmsHoldsForTheSdk(JmsClient client) throws Exception {
+    void delaysApplyAcrossSdkAndJms(JmsClient client) throws Exception {
         queue.send("by the SDK", 1);
         try (var connection = client.connect(node);
                 var session = connection.createSession();
@@ -174,7 +174,7 @@ final class SharedQueueIT {
 
     @ParameterizedTest
     @EnumSource
-    void aMessageThatTheSdkHoldsIsHiddenFromJmsUntilItsTime(JmsClient client) throws Exception {
+    void messageLeasedBySdkIsHiddenFromJmsUntilLeaseExpires(JmsClient client) throws Exception {
         var meta = new QueueMeta();
         meta.visibilityTimeout = 2;
         queue.setQueueAttributes(meta);
@@ -199,7 +199,7 @@ final class SharedQueueIT {
 
     @ParameterizedTest
     @EnumSource
-    void whatTheSdkDeletesIsGoneForJms(JmsClient client) throws Exception {
+    void messageDeletedBySdkIsGoneForJms(JmsClient client) throws Exception {
         var meta = new QueueMeta();
         meta.visibilityTimeout = 1;
         queue.setQueueAttributes(meta);
@@ -217,7 +217,7 @@ final class SharedQueueIT {
 
     @ParameterizedTest
     @EnumSource
-    void aLongPollOfTheSdkIsAnsweredWhenJmsSends(JmsClient client) throws Exception {
+    void sdkLongPollReturnsWhenJmsSends(JmsClient client) throws Exception {
         var meta = new QueueMeta();
         meta.pollingWaitSeconds = 20;
         queue.setQueueAttributes(meta);
@@ -240,7 +240,7 @@ final class SharedQueueIT {
     /** The SDK supports neither dead-letter policies nor ClearQueue, so these two calls are made without it. */
     @ParameterizedTest
     @EnumSource
-    void aMessageThatTheSdkReceivesTooOftenIsFoundInTheDeadLetterQueueByJms(JmsClient client) throws Exception {
+    void jmsReceivesMessageDeadLetteredAfterSdkReceives(JmsClient client) throws Exception {
         var dead = name + "-dead";
         account.createQueue(dead, new QueueMeta());
         var meta = new QueueMeta();
@@ -269,7 +269,7 @@ final class SharedQueueIT {
 
     @ParameterizedTest
     @EnumSource
-    void aQueueFilledByTheSdkIsDrainedByJms(JmsClient client) throws Exception {
+    void queueFilledBySdkIsDrainedByJms(JmsClient client) throws Exception {
         var texts = texts("sdk", MANY);
         for (int i = 0; i < MANY; i += BATCH) {
             queue.batchSend(texts.subList(i, Math.min(MANY, i + BATCH)));
@@ -281,7 +281,7 @@ final class SharedQueueIT {
 
     @ParameterizedTest
     @EnumSource
-    void aQueueFilledByJmsIsDrainedByTheSdk(JmsClient client) throws Exception {
+    void queueFilledByJmsIsDrainedBySdk(JmsClient client) throws Exception {
         var texts = texts(client.name(), MANY);
         send(client, name, texts);
 
@@ -298,7 +298,7 @@ final class SharedQueueIT {
     }
 
     @Test
-    void consumersOfAllProtocolsCompeteWithoutLossOrDoubleDelivery() throws Exception {
+    void consumersOfAllProtocolsCompeteWithoutLossOrDuplicates() throws Exception {
         var taken = new ConcurrentLinkedQueue<String>();
         var all = new ArrayList<String>();
         var workers = Executors.newCachedThreadPool();

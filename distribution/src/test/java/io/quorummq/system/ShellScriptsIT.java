@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs ShellCheck on the launcher, the CI scripts, and the scripts of the packages and their tests. */
 final class ShellScriptsIT {
     @Test
-    void shellcheckFindsNothing(@TempDir Path scratch) throws Exception {
+    void shellcheckReportsNoFindings(@TempDir Path scratch) throws Exception {
         Prerequisite.programs("shellcheck");
         var search = new ProcessBuilder(
                 "grep", "-rlI", "^#!.*sh$", "../quorummq", "../.ci", "src", "node/src", "--exclude-dir=old-release");

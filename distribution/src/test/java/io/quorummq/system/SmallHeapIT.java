@@ -24,7 +24,7 @@ final class SmallHeapIT {
     private static final int BODY_BYTES = 50_000;
 
     @Test
-    void aNodeNamesTheHeapThatItsQueuesNeedAndOpensThemWithIt(@TempDir Path directory) throws Exception {
+    void reportsRequiredHeapAndLoadsQueuesWithIt(@TempDir Path directory) throws Exception {
         var ports = Launcher.freePorts();
         Credential credential;
         try (var node = RunningNode.start(withHeap(directory, "2g"), directory, ports);

@@ -25,7 +25,7 @@ final class StoreFailureIT {
     private static final String QUEUE = "orders";
 
     @Test
-    void aNodeWhoseDiskFailsEndsWithAnExitCodeAndLosesNothingItAcknowledged(@TempDir Path directory) throws Exception {
+    void diskFailureHaltsNodeWithoutLosingAcknowledgedMessages(@TempDir Path directory) throws Exception {
         try (var node = SingleNode.of(TestCluster.in(directory, "").with(Set.of(Need.DISKS)))) {
             node.start();
             var acknowledged = new ArrayList<String>();

@@ -22,7 +22,7 @@ final class TarballIT {
     private Path scratch;
 
     @Test
-    void commandsOfItsReadmeWorkAsTheyStand() throws Exception {
+    void readmeCommandsWorkAsWritten() throws Exception {
         try (var machine = Sandbox.boot(scratch)) {
             machine.unpackTarball();
             var steps = found(COMMANDS, machine.run("cat README.md"));
@@ -40,7 +40,7 @@ final class TarballIT {
     }
 
     @Test
-    void linksOfItsPagesLeadToItsOwnFiles() throws Exception {
+    void documentationLinksResolveWithinTarball() throws Exception {
         var unpack = new ProcessBuilder(
                 "tar", "-xzf", Sandbox.built(".tar.gz").toString(), "-C", scratch.toString(), "--exclude=*.jar");
         assertThat(Launcher.run(unpack, scratch, TestCluster.PATIENCE).exitCode())

@@ -59,7 +59,7 @@ final class TlsIT {
     }
 
     @Test
-    void thePublishedSdkWorksOverHttps() throws Exception {
+    void publishedSdkWorksOverHttps() throws Exception {
         try (var cmq = node.cmq()) {
             cmq.createQueue("replies", Map.of()).get(SOON, TimeUnit.MILLISECONDS);
             cmq.sendMessage("replies", "to the SDK", Duration.ZERO).get(SOON, TimeUnit.MILLISECONDS);
@@ -84,7 +84,7 @@ final class TlsIT {
     }
 
     @Test
-    void theSdkRefusesACertificateThatItDoesNotTrust() throws Exception {
+    void sdkRejectsUntrustedCertificate() throws Exception {
         var program = ForeignProgram.compiled("cmq-sdk", directory);
 
         var outcome = program.run(
@@ -102,7 +102,7 @@ final class TlsIT {
     }
 
     @Test
-    void jmsClientsOfEveryKindWorkOverTls() throws Exception {
+    void allJmsClientsWorkOverTls() throws Exception {
         var trust = "transport.trustStoreLocation=" + keyStore + "&transport.trustStorePassword=" + PASSWORD;
         shareAQueue("by-qpid", new JmsConnectionFactory("amqps://localhost:" + tlsPort + "?" + trust));
         shareAQueue("by-adapter", new QuorumMqConnectionFactory("quorummqs://localhost:" + tlsPort + "?" + trust));
@@ -113,7 +113,7 @@ final class TlsIT {
     }
 
     @Test
-    void aJmsClientRefusesACertificateThatItDoesNotTrust() throws Exception {
+    void jmsClientRejectsUntrustedCertificate() throws Exception {
         var wary = new JmsConnectionFactory("amqps://localhost:" + tlsPort);
         assertThatThrownBy(() -> {
                     var connection = wary.createConnection(

@@ -68,7 +68,7 @@ final class TortureIT {
 
     @Test
     @Timeout(value = 35, unit = TimeUnit.MINUTES)
-    void everyPromiseIsKeptUnderEveryFault() throws Exception {
+    void allGuaranteesHoldUnderEveryFault() throws Exception {
         assertThat(Faults.upTo(LONGEST).all()).extracting(Fault::name).containsAll(ON_THE_FIRST);
 
         var byCluster = possible()

@@ -29,7 +29,7 @@ final class TortureOverloadIT {
 
     @Test
     @Timeout(value = 35, unit = TimeUnit.MINUTES)
-    void noBacklogAndNoClientTakesTheClusterDown(@TempDir Path directory) throws Exception {
+    void clusterSurvivesLargeBacklogsAndMisbehavingClients(@TempDir Path directory) throws Exception {
         var outcome = Launcher.assembled(directory)
                 .run(
                         Duration.ofMinutes(30),

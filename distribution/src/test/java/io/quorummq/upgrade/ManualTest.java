@@ -40,7 +40,7 @@ final class ManualTest {
     }
 
     @Test
-    void everyOptionAndEveryPublicMethodIsThere() throws Exception {
+    void allOptionsAndPublicMethodsStillExist() throws Exception {
         var missing = lines("interface.txt");
         missing.removeAll(PublicInterface.lines());
 
@@ -48,7 +48,7 @@ final class ManualTest {
     }
 
     @Test
-    void everyCommandLineIsUnderstood() throws IOException {
+    void allDocumentedCommandLinesStillParse() throws IOException {
         assertThat(lines("command-lines.txt"))
                 .allSatisfy(line -> assertThatCode(() -> Main.commandLine()
                                 .parseArgs(line.replaceFirst("quorummq ", "").split(" ")))
@@ -56,7 +56,7 @@ final class ManualTest {
     }
 
     @Test
-    void commandsAndRequestsEndAsTheyDid(@TempDir Path directory) throws Exception {
+    void commandsAndRequestsHaveSameOutcomes(@TempDir Path directory) throws Exception {
         try (var node = StoredCluster.ofToday(release, "one-node", directory)) {
             var session = node.session();
             var differences = new SoftAssertions();
@@ -74,7 +74,7 @@ final class ManualTest {
     }
 
     @Test
-    void everyKeyIsReadAndHasItsDefault() throws IOException {
+    void allConfigurationKeysAreReadAndKeepTheirDefaults() throws IOException {
         var differences = new SoftAssertions();
         for (var line : lines("keys.txt")) {
             var words = words(line);
@@ -96,7 +96,7 @@ final class ManualTest {
     }
 
     @Test
-    void everyPropertyOfTheConfigurationIsTakenWithItsDefault() throws IOException {
+    void allBrokerXmlPropertiesKeepTheirDefaults() throws IOException {
         var today = properties(Path.of("../etc/broker.xml"));
 
         assertThat(lines("properties.txt")).isNotEmpty().isSubsetOf(today);

@@ -58,7 +58,7 @@ final class OldNodeTest {
     }
 
     @Test
-    void anOldNodeLeadsWhileTheLevelIsTheFirst() throws Exception {
+    void oldNodeCanReadLeaderRecordAtFirstLevel() throws Exception {
         var text = new LastLeader("n2", BEHAVIOUR, 1).text();
 
         assertThat(read("config.BrokerBehaviour$LastLeader", "of", String.class, text))
@@ -67,7 +67,7 @@ final class OldNodeTest {
     }
 
     @Test
-    void anOldNodeRefusesToLeadAboveTheFirstLevelAndSaysWhy() {
+    void oldNodeRejectsLeaderRecordAboveFirstLevelWithReason() {
         var text = new LastLeader("n2", BEHAVIOUR, 2).text();
 
         assertThatThrownBy(() -> read("config.BrokerBehaviour$LastLeader", "of", String.class, text))
@@ -76,7 +76,7 @@ final class OldNodeTest {
     }
 
     @Test
-    void credentialsAreReadByAnOldNodeUntilOneHasRoles() throws Exception {
+    void oldNodeReadsCredentialsUntilOneHasRoles() throws Exception {
         var book = new CredentialBook("the cluster's", "# people\nAKIDold key\n");
         var added = book.with(new Credential("AKIDnew", "another"));
 
@@ -92,7 +92,7 @@ final class OldNodeTest {
     }
 
     @Test
-    void requestsAreForwardedEitherWay() throws Exception {
+    void forwardedRequestsAreCompatibleInBothDirections() throws Exception {
         var request = new CheckedRequest(
                 7,
                 8,
@@ -107,7 +107,7 @@ final class OldNodeTest {
     }
 
     @Test
-    void entriesOfTheLogAreAppliedEitherWay() throws Exception {
+    void logEntriesAreCompatibleInBothDirections() throws Exception {
         var file = new FileId(7);
         var bytes = new Entry(
                         3,
@@ -128,7 +128,7 @@ final class OldNodeTest {
     }
 
     @Test
-    void howANodeIsIsToldToAnOldOne() throws Exception {
+    void oldNodeParsesCurrentClusterStatus() throws Exception {
         var replica = new ReplicaStatus("n1", "u", "h:1", ReplicaStatus.LEADER, 5, 6, 0, 0, 0.5, ReplicaStatus.OK, 2);
         var status = new ClusterStatus("c", List.of(new ShardStatus("0", "n1", 7, List.of(replica))), List.of(), 1);
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 /** Tests that the old release can still run with the current libraries. */
 final class OldReleaseTest {
     @Test
-    void librariesOfTodayHaveAllClassesThatTheOldReleaseUses() throws IOException {
+    void currentLibrariesProvideAllClassesUsedByOldRelease() throws IOException {
         var words = new ArrayList<>(List.of(
                 "--multi-release", "17", "--missing-deps", "--class-path", System.getProperty("java.class.path")));
         try (var jars = Files.newDirectoryStream(OldRelease.files().resolve("lib"))) {

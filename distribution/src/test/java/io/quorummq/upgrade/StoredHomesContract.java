@@ -68,7 +68,7 @@ abstract class StoredHomesContract {
 
     @Test
     @Order(1)
-    void allQueuesAreThereAndNoOther() {
+    void exactlyTheStoredQueuesExist() {
         assertThat(cluster.cmq().listQueue("", 0, 50).join().queues())
                 .extracting(QueueEntry::queueName)
                 .containsAll(furtherQueues)
@@ -94,7 +94,7 @@ abstract class StoredHomesContract {
     }
 
     @Test
-    void queuesHaveTheirAttributes() {
+    void queuesKeepTheirAttributes() {
         var attributes = cluster.cmq().queueAttributes("attributes").join();
 
         assertThat(Map.of(
@@ -110,12 +110,12 @@ abstract class StoredHomesContract {
     }
 
     @Test
-    void cmqMessagesComeInTheirOrder() {
+    void cmqMessagesKeepTheirOrder() {
         assertThat(bodies("cmq", 3)).containsExactly("first", "second", "\u4e09 \ud83d\ude00");
     }
 
     @Test
-    void jmsMessagesHaveTheirBodiesAndProperties() throws JMSException {
+    void jmsMessagesKeepBodiesAndProperties() throws JMSException {
         for (var name : List.of("core", "amqp")) {
             var messages = received(name.equals("core") ? cluster.core() : cluster.amqp(), "bodies-" + name, 6);
 
@@ -150,7 +150,7 @@ abstract class StoredHomesContract {
     }
 
     @Test
-    void subscriptionsGoOn() throws JMSException {
+    void durableSubscriptionsResume() throws JMSException {
         for (var name : List.of("core", "amqp")) {
             try (var session = (name.equals("core") ? cluster.core() : cluster.amqp()).createSession()) {
                 var topic = session.createTopic("news-" + name);
@@ -167,7 +167,7 @@ abstract class StoredHomesContract {
     }
 
     @Test
-    void pagesComeOnceAndInOrderWithoutWhatWasTaken() throws JMSException {
+    void unconsumedPagedMessagesAreDeliveredOnceInOrder() throws JMSException {
         assertThat(texts(received(cluster.core(), "paged", 150)))
                 .extracting(text -> text.replaceAll(" x+", ""))
                 .containsExactlyElementsOf(
@@ -175,7 +175,7 @@ abstract class StoredHomesContract {
     }
 
     @Test
-    void largeMessagesAreWhole() throws JMSException {
+    void largeMessagesAreIntact() throws JMSException {
         var expected = new byte[300_000];
         IntStream.range(0, expected.length).forEach(i -> expected[i] = (byte) i);
 
@@ -190,7 +190,7 @@ abstract class StoredHomesContract {
     }
 
     @Test
-    void givenUpAndExpiredMessagesAreWhereTheyBelong() throws JMSException {
+    void deadLetteredAndExpiredMessagesAreInTheirQueues() throws JMSException {
         assertThat(bodies("dead", 1)).containsExactly("over CMQ");
         assertThat(texts(received(cluster.amqp(), "DLQ", 1))).containsExactly("over JMS");
         assertThat(received(cluster.core(), "expiring", 0)).isEmpty();
@@ -198,7 +198,7 @@ abstract class StoredHomesContract {
     }
 
     @Test
-    void whatIsSentAgainUnderItsIdIsNotStoredAgain() throws JMSException {
+    void storedDeduplicationIdsStillSuppressDuplicates() throws JMSException {
         var again = Map.of("queueName", "once", "msgBody", "again", "deduplicationId", "first");
         assertThat(cluster.cmq().call("SendMessage", again).join().text("msgId"))
                 .isEqualTo(cluster.fact("once.msgId"));
@@ -212,7 +212,7 @@ abstract class StoredHomesContract {
     }
 
     @Test
-    void preparedTransactionsAreEndedNow() throws Exception {
+    void preparedTransactionsCanBeCompleted() throws Exception {
         try (var connection = cluster.xa()) {
             var resource = connection.createXASession().getXAResource();
             var prepared = resource.recover(XAResource.TMSTARTRSCAN | XAResource.TMENDRSCAN);
@@ -230,7 +230,7 @@ abstract class StoredHomesContract {
     }
 
     @Test
-    void credentialsAreThoseThatWereLeft() {
+    void addedCredentialWorksAndRemovedOneDoesNot() {
         try (var added = cluster.cmq(new Credential("AKIDadded", "keyOfTheAdded"));
                 var removed = cluster.cmq(new Credential("AKIDremoved", "keyOfTheRemoved"))) {
             assertThat(added.queueAttributes("dead").join().activeMessages()).isNotNegative();
@@ -240,7 +240,7 @@ abstract class StoredHomesContract {
 
     /** All nodes run the current version, so the cluster may store data that old nodes could not read. */
     @Test
-    void anOldCredentialGetsAnotherKeyAndKeepsItsOwn() throws Exception {
+    void oldCredentialCanGetSecondKeyAndKeepsFirst() throws Exception {
         var session = cluster.session();
         // The command is rejected until the leader has polled the feature levels of all nodes.
         await().atMost(WAIT)
@@ -259,7 +259,7 @@ abstract class StoredHomesContract {
     }
 
     @Test
-    void theDivertOfTheConfigurationGoesOn() throws JMSException {
+    void configuredDivertStillWorks() throws JMSException {
         try (var session = cluster.core().createSession()) {
             session.createProducer(session.createTopic("originals")).send(session.createTextMessage("new"));
         }
@@ -268,7 +268,7 @@ abstract class StoredHomesContract {
     }
 
     @Test
-    void membersAreThoseThatWereFormed() {
+    void membershipIsPreserved() {
         assertThat(cluster.status().shards().get(0).replicas())
                 .allMatch(ReplicaStatus::isUpToDate)
                 .extracting(ReplicaStatus::id)
@@ -282,7 +282,7 @@ abstract class StoredHomesContract {
 
     @Test
     @Order(Integer.MAX_VALUE - 1)
-    void leasesEndAtTheirTimeAndAreCounted() throws JMSException {
+    void leasesExpireOnTimeAndKeepDequeueCounts() throws JMSException {
         assertThat(bodies("leased", 1)).containsExactly("never");
         cluster.cmq().deleteMessage("leased", cluster.fact("leased.handle")).join();
 
@@ -299,7 +299,7 @@ abstract class StoredHomesContract {
     /** Runs after the previous test, which has advanced the clock by half a day. */
     @Test
     @Order(Integer.MAX_VALUE)
-    void delayedMessagesComeWhenTheyAreDue() throws JMSException {
+    void delayedMessagesAreDeliveredWhenDue() throws JMSException {
         assertThat(bodies("delayed", 9)).containsExactlyElementsOf(threeTimes("PT1M50S", "PT30M", "PT5H"));
         assertThat(cluster.cmq().queueAttributes("delayed").join().delayedMessages())
                 .isEqualTo(6);

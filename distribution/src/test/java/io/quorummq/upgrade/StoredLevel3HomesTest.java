@@ -90,7 +90,7 @@ final class StoredLevel3HomesTest extends StoredHomesContract {
 
     /** That release used the text of a signing key verbatim, even if it starts with {@code whsec_}. */
     @Test
-    void waitingMessagesArePushedInOrderWithTheirFormerSignature() throws Exception {
+    void pendingMessagesArePushedInOrderWithOldSignatureScheme() throws Exception {
         await().atMost(Duration.ofMinutes(2)).until(() -> cluster.posts().size() >= 2);
 
         assertThat(cluster.posts()).extracting(Post::body).containsExactly("first", "second");
@@ -106,7 +106,7 @@ final class StoredLevel3HomesTest extends StoredHomesContract {
     }
 
     @Test
-    void consumedMessagesAreReplayedByARewind() {
+    void rewindReplaysConsumedMessages() {
         assertThat(bodies("kept", 1)).containsExactly("third");
 
         call("RewindQueue queueName=kept startConsumeTime=" + cluster.fact("rewind.start"));
@@ -115,7 +115,7 @@ final class StoredLevel3HomesTest extends StoredHomesContract {
     }
 
     @Test
-    void aTraceKeepsItsEvents() {
+    void traceKeepsItsEvents() {
         assertThat(call("QueryMessageTrace queueName=traced msgId=" + cluster.fact("traced.msgId"))
                         .objects("eventList"))
                 .extracting(event -> event.get("stage"))
@@ -123,7 +123,7 @@ final class StoredLevel3HomesTest extends StoredHomesContract {
     }
 
     @Test
-    void aTenantKeepsItsCredentialQueueAndLimit() {
+    void tenantKeepsCredentialQueueAndLimit() {
         try (var acme = cluster.cmq(new Credential("AKIDacme", "keyOfAcme"))) {
             assertThat(acme.listQueue("", 0, 50).join().queues())
                     .extracting(QueueEntry::queueName)
@@ -136,7 +136,7 @@ final class StoredLevel3HomesTest extends StoredHomesContract {
     }
 
     @Test
-    void aCredentialKeepsItsRoleAndBothKeys() {
+    void credentialKeepsRoleAndBothKeys() {
         for (var key : List.of("keyOfTheAdded", "secondKeyOfTheAdded")) {
             try (var reader = cluster.cmq(new Credential("AKIDadded", key))) {
                 assertThat(reader.receiveMessage("traced", Duration.ZERO).join())
@@ -149,7 +149,7 @@ final class StoredLevel3HomesTest extends StoredHomesContract {
     }
 
     @Test
-    void halfMessagesAreDecidedNow() throws JMSException {
+    void storedHalfMessagesCanBeCommittedOrRolledBack() throws JMSException {
         assertThat(bodies("half", 0)).isEmpty();
 
         call("ConfirmTransaction queueName=half state=commit msgId=" + cluster.fact("half.to-commit"));
@@ -193,17 +193,17 @@ final class StoredLevel3HomesTest extends StoredHomesContract {
     }
 
     @Test
-    void aLastValueQueueHasOnlyTheLatestMessage() throws JMSException {
+    void lastValueQueueHasOnlyLatestMessage() throws JMSException {
         assertThat(texts(received(cluster.core(), "last-values", 1))).containsExactly("latest");
     }
 
     @Test
-    void messagesOfStompAndOpenWireAreThere() {
+    void stompAndOpenWireMessagesArePreserved() {
         assertThat(bodies("other-protocols", 2)).containsExactly("over STOMP", "over OpenWire");
     }
 
     @Test
-    void anMqttSessionAndARetainedMessageAreThere() throws MqttException {
+    void mqttSessionAndRetainedMessageArePreserved() throws MqttException {
         var options = new MqttConnectOptions();
         options.setServerURIs(cluster.acceptorUrls().toArray(String[]::new));
         options.setUserName(USER);

@@ -110,7 +110,7 @@ final class UpgradeIT {
 
     @Test
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
-    void nodesAreUpgradedOneByOneUnderLoadWhileOldAndNewOnesLead() throws Exception {
+    void rollingUpgradeUnderLoadWorksWithOldAndNewLeaders() throws Exception {
         install(n1, today);
         var able = levels().nodes().getOrDefault("n1", Levels.UNKNOWN);
         assertThat(levels()).isEqualTo(new Levels(1, Map.of("n1", able, "n2", 1, "n3", 1)));

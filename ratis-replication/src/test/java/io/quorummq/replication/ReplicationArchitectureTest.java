@@ -40,7 +40,7 @@ final class ReplicationArchitectureTest {
     }
 
     @Test
-    void onlyConsensusPeerAndWhatPutsItRightKnowRatis() {
+    void onlyConsensusPeerAndRatisPackagesDependOnRatis() {
         noClasses()
                 .that()
                 .resideOutsideOfPackages(
@@ -54,7 +54,7 @@ final class ReplicationArchitectureTest {
     }
 
     @Test
-    void consensusKnowsTheFilesAndNothingOfTheEngine() {
+    void consensusDoesNotDependOnEngine() {
         noClasses()
                 .that()
                 .resideInAnyPackage(GROUP)
@@ -66,7 +66,7 @@ final class ReplicationArchitectureTest {
     }
 
     @Test
-    void callsBetweenNodesKnowNothingOfWhatIsCalled() {
+    void peerPackageDoesNotDependOnServicesItCarries() {
         noClasses()
                 .that()
                 .resideInAPackage("io.quorummq.replication.peer..")
@@ -81,7 +81,7 @@ final class ReplicationArchitectureTest {
     }
 
     @Test
-    void installationsKnowFilesAndCallsAndNothingOfConsensus() {
+    void snapshotTransferDoesNotDependOnConsensusOrEngine() {
         noClasses()
                 .that()
                 .resideInAPackage("io.quorummq.replication.installation..")
@@ -92,7 +92,7 @@ final class ReplicationArchitectureTest {
     }
 
     @Test
-    void theFilesKnowNothingOfConsensus() {
+    void storeDoesNotDependOnConsensus() {
         noClasses()
                 .that()
                 .resideInAPackage("io.quorummq.replication.store..")
@@ -106,7 +106,7 @@ final class ReplicationArchitectureTest {
     }
 
     @Test
-    void identityKnowsOnlyHowToCallOtherNodes() {
+    void identityDependsOnlyOnPeerPackage() {
         noClasses()
                 .that()
                 .resideInAPackage("io.quorummq.replication.identity..")
@@ -127,7 +127,7 @@ final class ReplicationArchitectureTest {
     }
 
     @Test
-    void onlyOnePackageKnowsTheEngine() {
+    void onlyArtemisPackageDependsOnEngine() {
         noClasses()
                 .that()
                 .resideOutsideOfPackages("io.quorummq.replication.artemis..", "io.quorummq.replication")

@@ -13,14 +13,14 @@ final class ReplicationSettingsTest {
     private static final long HEAP = 1L << 30;
 
     @Test
-    void inASmallHeapLittleWaits() {
+    void smallHeapLowersLimitOnPendingWrites() {
         var settings = ReplicationSettings.of(Map.of(), 128L << 20);
 
         assertThat(settings.raft().writing().waitingBytesMax()).isEqualTo(16L << 20);
     }
 
     @Test
-    void theDefaultsAreTheseAndNoOthers() {
+    void defaultsHaveExpectedValues() {
         var settings = ReplicationSettings.of(Map.of(), HEAP);
 
         assertThat(settings.raft().electionTimeoutMin()).isEqualTo(Duration.ofMillis(500));
@@ -73,7 +73,7 @@ final class ReplicationSettingsTest {
     }
 
     @Test
-    void whatIsUnknownOrOutOfRangeIsRefusedByName() {
+    void unknownOrOutOfRangePropertyIsRejectedByName() {
         assertThatThrownBy(() -> ReplicationSettings.of(Map.of("election-timeout", "500"), HEAP))
                 .isInstanceOf(ConfigurationException.class)
                 .hasMessageContaining("'election-timeout'");

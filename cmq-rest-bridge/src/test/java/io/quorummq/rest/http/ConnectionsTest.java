@@ -39,7 +39,7 @@ final class ConnectionsTest {
     }
 
     @Test
-    void aCallerThatClosesItsConnectionEndsItsLongPollAndTheNextMessageGoesToAnother() throws IOException {
+    void closingConnectionEndsLongPollWithoutConsumingMessage() throws IOException {
         try (var leaving = RawHttp.connect(fixture)) {
             leaving.getOutputStream().write(longPoll());
             await().until(() -> fixture.broker.waiters("orders") == 1);
@@ -51,7 +51,7 @@ final class ConnectionsTest {
     }
 
     @Test
-    void aResetConnectionEndsItsLongPoll() throws IOException {
+    void resetConnectionEndsLongPoll() throws IOException {
         try (var leaving = RawHttp.connect(fixture)) {
             leaving.getOutputStream().write(longPoll());
             await().until(() -> fixture.broker.waiters("orders") == 1);
@@ -62,7 +62,7 @@ final class ConnectionsTest {
     }
 
     @Test
-    void aPipelinedRequestIsAnsweredAfterTheLongPollBeforeIt() throws IOException {
+    void pipelinedRequestIsServedAfterPrecedingLongPoll() throws IOException {
         try (var socket = RawHttp.connect(fixture)) {
             var out = socket.getOutputStream();
             out.write(longPoll());
@@ -81,7 +81,7 @@ final class ConnectionsTest {
     }
 
     @Test
-    void aLargePipelinedRequestIsAnsweredToo() throws IOException {
+    void largePipelinedRequestIsServed() throws IOException {
         try (var socket = RawHttp.connect(fixture)) {
             var out = socket.getOutputStream();
             out.write(longPoll());
@@ -100,7 +100,7 @@ final class ConnectionsTest {
     }
 
     @Test
-    void aThousandLongPollsWaitWithoutAThreadEachAndOnesTooManyAreRefused() throws IOException {
+    void longPollsHoldNoThreadsAndExcessOnesAreRejected() throws IOException {
         var sockets = new ArrayList<Socket>();
         try {
             var before = Thread.activeCount();
@@ -133,7 +133,7 @@ final class ConnectionsTest {
     }
 
     @Test
-    void closingAnswersThoseWhoWaitAndFinishesWhatIsInFlight() {
+    void shutdownEndsLongPollsAndCompletesInFlightRequests() {
         var durable = new CompletableFuture<Void>();
         fixture.broker.sendsWaitFor(durable);
         cmq.call("CreateQueue", "queueName", "other");
@@ -156,7 +156,7 @@ final class ConnectionsTest {
     }
 
     @Test
-    void abodyOfMoreThanAMegabyteIsRefusedAndTheAnswerIsRead() throws IOException {
+    void bodyOverOneMegabyteIsRejectedWithReadableResponse() throws IOException {
         for (var size : List.of(1_048_577, 5_000_000)) {
             var answer = RawHttp.exchange(
                     fixture,
@@ -170,27 +170,27 @@ final class ConnectionsTest {
     }
 
     @Test
-    void anAnnouncedGiantIsRefusedBeforeItIsSent() throws IOException {
+    void oversizedContentLengthIsRejectedBeforeBodyIsSent() throws IOException {
         assertThat(RawHttp.exchange(fixture, "POST / HTTP/1.1\r\nHost: h\r\nContent-Length: 9999999999\r\n\r\n"))
                 .startsWith("HTTP/1.1 200 OK")
                 .contains("(10420)cannot parse body");
     }
 
     @Test
-    void anEncodedBodyIsRefused() throws IOException {
+    void bodyWithContentEncodingIsRejected() throws IOException {
         assertThat(RawHttp.exchange(
                         fixture, "POST / HTTP/1.1\r\nHost: h\r\nContent-Encoding: gzip\r\nContent-Length: 2\r\n\r\nxx"))
                 .contains("(10420)cannot parse body");
     }
 
     @Test
-    void aBodyThatDoesNotComeInTimeEndsItsConnection() throws IOException {
+    void bodyTimeoutClosesConnection() throws IOException {
         assertThat(RawHttp.exchange(fixture, "POST / HTTP/1.1\r\nHost: h\r\nContent-Length: 100\r\n\r\nAction=x"))
                 .doesNotContain("\"code\":0");
     }
 
     @Test
-    void headersThatTrickleInEndTheirConnection() throws IOException {
+    void slowHeadersCloseConnection() throws IOException {
         try (var socket = RawHttp.connect(fixture)) {
             socket.setSoTimeout(200);
             await().pollInterval(Duration.ofMillis(1)).until(() -> isClosedAfterOneMoreByte(socket));
@@ -198,7 +198,7 @@ final class ConnectionsTest {
     }
 
     @Test
-    void aConnectionThatRestedBetweenRequestsIsStillServed() throws IOException {
+    void connectionIdleBetweenRequestsIsStillServed() throws IOException {
         try (var socket = RawHttp.connect(fixture)) {
             socket.getOutputStream().write(post("ListQueue"));
             assertThat(socket.getInputStream().read()).isEqualTo('H');
@@ -240,7 +240,7 @@ final class ConnectionsTest {
                 "OPTIONS * HTTP/1.1\r\nHost: h\r\nConnection: close\r\n\r\n",
                 "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n",
             })
-    void malformedRequestsAreAnsweredOrCutOffAndTellNothing(String request) throws IOException {
+    void malformedRequestsAreRejectedWithoutLeakingInternals(String request) throws IOException {
         var answer = RawHttp.exchange(fixture, request);
 
         assertThat(answer).doesNotContain("Exception", "\tat ", "Jetty", "jersey");
@@ -253,7 +253,7 @@ final class ConnectionsTest {
     }
 
     @Test
-    void tooLongLinesAndHeadersGetTheServersOwnStatus() throws IOException {
+    void oversizedRequestLineAndHeadersGetHttpErrorStatus() throws IOException {
         assertThat(RawHttp.exchange(fixture, "GET /?" + "a".repeat(70_000) + " HTTP/1.1\r\nHost: h\r\n\r\n"))
                 .startsWith("HTTP/1.1 414");
         assertThat(RawHttp.exchange(fixture, "GET / HTTP/1.1\r\nHost: h\r\nX: " + "a".repeat(70_000) + "\r\n\r\n"))
@@ -261,7 +261,7 @@ final class ConnectionsTest {
     }
 
     @Test
-    void aGetMayCarryAMessageOfManyKilobytes() {
+    void getRequestCanCarryLargeMessage() {
         assertThat(cmq.get("/", "SendMessage", "queueName", "orders", "msgBody", "x".repeat(50_000)))
                 .containsEntry("code", 0L);
     }

@@ -31,7 +31,7 @@ final class EndpointsTest {
     private Path directory;
 
     @Test
-    void aPortInUseIsNamedAndNothingIsLeftOpen() throws IOException {
+    void portInUseIsReportedAndNothingIsLeftOpen() throws IOException {
         try (var taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             var port = taken.getLocalPort();
 
@@ -45,7 +45,7 @@ final class EndpointsTest {
     }
 
     @Test
-    void everyAnswerSaysWhenItWasGiven() {
+    void everyResponseHasDateHeader() {
         try (var fixture = new CmqFixture()) {
             var caller = fixture.caller();
 
@@ -58,14 +58,14 @@ final class EndpointsTest {
     }
 
     @Test
-    void aHostThatIsUnknownIsNamed() {
+    void unknownHostIsReported() {
         assertThatThrownBy(() -> new CmqFixture(Map.of("host", "no-such-host.invalid")))
                 .isInstanceOf(EndpointException.class)
                 .hasMessageContaining("no-such-host.invalid:0: the host name is unknown");
     }
 
     @Test
-    void aKeyStoreThatDoesNotOpenIsNamed() {
+    void unreadableKeyStoreIsReported() {
         var missing = directory.resolve("none.p12").toString();
 
         assertThatThrownBy(() ->
@@ -75,7 +75,7 @@ final class EndpointsTest {
     }
 
     @Test
-    void httpsServesTheSameApiAndNoticesACallerThatLeaves() throws Exception {
+    void httpsServesSameApiAndDetectsClientDisconnect() throws Exception {
         var keyStore = keyStore();
         var properties = Map.of("https-port", "0", "key-store", keyStore.toString(), "key-store-password", PASSWORD);
         try (var fixture = new CmqFixture(properties)) {
@@ -103,7 +103,7 @@ final class EndpointsTest {
     }
 
     @Test
-    void severalEndpointsServeTheSameQueues() {
+    void multipleEndpointsServeSameQueues() {
         try (var fixture = new CmqFixture(Map.of("endpoints", "127.0.0.1:0, http://[::1]:0"))) {
             assertThat(fixture.server.endpoints()).hasSize(3);
             new CmqCaller(fixture.server.endpoints().get(1), fixture.clock).call("CreateQueue", "queueName", "shared");

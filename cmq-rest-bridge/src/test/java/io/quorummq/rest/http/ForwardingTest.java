@@ -48,7 +48,7 @@ final class ForwardingTest {
     }
 
     @Test
-    void everyActionIsAnsweredThroughAFollowerByteForByteAsByTheLeader() {
+    void followerResponsesAreIdenticalToLeaderResponsesForEveryAction() {
         try (var local = new TwoNodes();
                 var remote = new TwoNodes()) {
             var byLeader = everyAction(local.first);
@@ -133,7 +133,7 @@ final class ForwardingTest {
             DeleteQueue queueName=orders""";
 
     @Test
-    void theNodeThatIsAskedChecksTheSignatureAndTheActionItself() {
+    void receivingNodeValidatesSignatureAndActionBeforeForwarding() {
         var forged = follower.caller.signed("POST", "/v2/index.php", "ListQueue");
         forged.put("Signature", "AAAA");
 
@@ -143,7 +143,7 @@ final class ForwardingTest {
     }
 
     @Test
-    void whatProvedWhoSentARequestIsNotForwarded() {
+    void authenticationParametersAreNotForwarded() {
         var parameters = new ConcurrentLinkedQueue<String>();
         nodes.linkedBy((request, to) -> {
             parameters.addAll(CheckedRequest.decode(request).parameters().keySet());
@@ -156,7 +156,7 @@ final class ForwardingTest {
     }
 
     @Test
-    void aNodeThatDoesNotLeadDoesNothingOfAForwardedRequest() {
+    void nonLeaderDoesNotExecuteForwardedRequest() {
         nodes.lead(follower);
         var request = new CheckedRequest(
                 1, 0, "SendMessage", Map.of("queueName", "orders", "msgBody", "x"), "host", Duration.ZERO);
@@ -171,7 +171,7 @@ final class ForwardingTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 5, 30})
-    void aNodeThatCannotReadAForwardedRequestDoesNothingOfIt(int length) {
+    void malformedForwardedRequestIsNotExecuted(int length) {
         var bytes = new CheckedRequest(1, 0, "ListQueue", Map.of("a", "b"), "host", Duration.ZERO).encode();
         var broken = Arrays.copyOf(bytes, length);
 
@@ -182,7 +182,7 @@ final class ForwardingTest {
     }
 
     @Test
-    void aRequestWaitsForALeaderAndIsPerformedOnceWhenThereIsOne() {
+    void requestWaitsForLeaderAndIsExecutedOnce() {
         nodes.lead(null);
         var here = leader.caller.callAsync("SendMessage", "queueName", "orders", "msgBody", "here");
         var there = follower.caller.callAsync("SendMessage", "queueName", "orders", "msgBody", "there");
@@ -198,7 +198,7 @@ final class ForwardingTest {
     }
 
     @Test
-    void aRequestThatFindsNoLeaderInTimeIsToldSo() {
+    void requestFailsWhenNoLeaderIsElectedInTime() {
         try (var impatient = new TwoNodes(Map.of("leader-wait-seconds", "1"))) {
             impatient.lead(null);
 
@@ -213,7 +213,7 @@ final class ForwardingTest {
     }
 
     @Test
-    void aReceiveWaitsForALeaderAsLongAsForAMessage() {
+    void receiveWaitsForLeaderUpToItsPollingTime() {
         nodes.lead(null);
 
         assertThat(follower.caller.call("ReceiveMessage", "queueName", "orders", "pollingWaitSeconds", "0"))
@@ -223,7 +223,7 @@ final class ForwardingTest {
     }
 
     @Test
-    void theTimeThatAReceiveHasWaitedForALeaderIsPartOfItsPollingTime() {
+    void timeWaitingForLeaderCountsTowardPollingTime() {
         var waited = new ConcurrentLinkedQueue<Duration>();
         nodes.linkedBy((request, to) -> {
             waited.add(CheckedRequest.decode(request).waited());
@@ -243,7 +243,7 @@ final class ForwardingTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"SendMessage", "ReceiveMessage", "BatchDeleteMessage", "ListQueue"})
-    void aForwardedRequestWhoseFateIsUnknownIsAnsweredSoAtOnceAndNeverSentAgain(String action) {
+    void forwardedRequestWithUnknownOutcomeFailsWithoutRetry(String action) {
         nodes.linkedBy((request, to) -> {
             CompletionStage<byte[]> done = to.requests.forwarded(request);
             return done.<byte[]>thenApply(answer -> {
@@ -271,7 +271,7 @@ final class ForwardingTest {
     }
 
     @Test
-    void aForwardedReceiveThatIsNeverAnsweredIsGivenUpSoonAfterItsPollingTime() {
+    void forwardedReceiveTimesOutShortlyAfterPollingTime() {
         var sent = new ConcurrentLinkedQueue<CompletableFuture<byte[]>>();
         nodes.linkedBy((request, to) -> {
             var never = new CompletableFuture<byte[]>();
@@ -285,7 +285,7 @@ final class ForwardingTest {
     }
 
     @Test
-    void aRequestThatWasNotTakenIsForwardedAgain() {
+    void requestNotAcceptedByLeaderIsForwardedAgain() {
         var refusals = new AtomicInteger(3);
         nodes.linkedBy((request, to) -> refusals.getAndDecrement() > 0
                 ? CompletableFuture.failedFuture(new NotForwardedException("not yet"))
@@ -299,7 +299,7 @@ final class ForwardingTest {
     }
 
     @Test
-    void aRequestThatIsNeverTakenIsForwardedInPausesAndNotForEver() {
+    void forwardingRetriesBackOffAndEventuallyStop() {
         try (var impatient = new TwoNodes(Map.of("leader-wait-seconds", "2"))) {
             impatient.linkedBy((request, to) -> CompletableFuture.failedFuture(new NotForwardedException("no")));
 
@@ -309,7 +309,7 @@ final class ForwardingTest {
     }
 
     @Test
-    void aCallerThatLeavesEndsItsLongPollOnTheLeaderAndLeasesNothing() throws IOException {
+    void clientDisconnectCancelsLongPollOnLeaderWithoutLease() throws IOException {
         try (var leaving = longPoll(follower)) {
             await().until(() -> nodes.broker.waiters("orders") == 1);
             assertThat(leaving.isConnected()).isTrue();
@@ -323,7 +323,7 @@ final class ForwardingTest {
     }
 
     @Test
-    void aCallerThatLeavesWhileThereIsNoLeaderIsNotServedAfterwards() throws IOException {
+    void requestIsDroppedWhenClientDisconnectsWhileThereIsNoLeader() throws IOException {
         nodes.lead(null);
         try (var leaving = RawHttp.connect(follower.server)) {
             leaving.getOutputStream().write(post(follower, "SendMessage", "queueName", "orders", "msgBody", "x"));
@@ -354,7 +354,7 @@ final class ForwardingTest {
     }
 
     @Test
-    void moreRequestsThanMayWaitForALeaderAreRefused() {
+    void rejectsRequestsAboveLimitOfRequestsWaitingForLeader() {
         nodes.lead(null);
         var waiting = IntStream.range(0, 2)
                 .mapToObj(i -> follower.caller.callAsync("ListQueue"))
@@ -373,7 +373,7 @@ final class ForwardingTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aReceiveThatWaitsWhenTheLeadershipIsLostWaitsOnAtTheNextLeader(boolean forwarded) {
+    void longPollContinuesOnNewLeaderAfterLeadershipLoss(boolean forwarded) {
         var caller = forwarded ? follower.caller : leader.caller;
         var receiving = caller.callAsync("ReceiveMessage", "queueName", "orders", "pollingWaitSeconds", "30");
         await().until(() -> nodes.broker.waiters("orders") == 1);
@@ -392,7 +392,7 @@ final class ForwardingTest {
     }
 
     @Test
-    void aForwardedReceiveWaitsOnAtTheNextLeaderWhenTheServerOfThisOneStops() {
+    void forwardedLongPollContinuesOnNewLeaderWhenOldLeaderStops() {
         var receiving = follower.caller.callAsync("ReceiveMessage", "queueName", "orders", "pollingWaitSeconds", "30");
         await().until(() -> nodes.broker.waiters("orders") == 1);
 
@@ -407,7 +407,7 @@ final class ForwardingTest {
     }
 
     @Test
-    void aSendThatIsUnderWayWhenTheLeadershipIsLostIsOfUnknownOutcome() {
+    void sendInFlightDuringLeadershipLossHasUnknownOutcome() {
         var durable = new CompletableFuture<Void>();
         nodes.broker.sendsWaitFor(durable);
         var sending = leader.caller.callAsync("SendMessage", "queueName", "orders", "msgBody", "x");
@@ -422,7 +422,7 @@ final class ForwardingTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"none", "orders"})
-    void whatABrokerSaysOfItsQueuesWhileItLosesTheLeadershipIsNotBelieved(String queue) {
+    void readResultIsDiscardedWhenLeadershipIsLostMeanwhile(String queue) {
         nodes.broker.onNextLook(() -> nodes.lead(follower));
 
         var answer = leader.caller.call("GetQueueAttributes", "queueName", queue);
@@ -432,7 +432,7 @@ final class ForwardingTest {
     }
 
     @Test
-    void aRequestThatWaitsWhenItsServerStopsIsToldThatNothingWasDone() {
+    void requestWaitingForLeaderFailsWhenServerStops() {
         nodes.lead(null);
         var sending = follower.caller.callAsync("SendMessage", "queueName", "orders", "msgBody", "x");
         await().until(() -> follower.waitingForLeader() == 1);
@@ -443,7 +443,7 @@ final class ForwardingTest {
     }
 
     @Test
-    void aSendOfUnknownOutcomeIsStoredOnceWhenItIsRepeatedUnderItsDeduplicationId() {
+    void retryWithDeduplicationIdAfterUnknownOutcomeIsStoredOnce() {
         var lossy = new AtomicInteger(1);
         nodes.linkedBy((request, to) -> to.requests.forwarded(request).thenApply(answer -> {
             if (lossy.getAndDecrement() > 0) {
@@ -466,7 +466,7 @@ final class ForwardingTest {
     }
 
     @Test
-    void sendsOfOneDeduplicationIdThatRaceThroughBothNodesAreStoredOnce() {
+    void concurrentSendsWithSameDeduplicationIdAreStoredOnce() {
         String[] send = {"queueName", "orders", "msgBody.1", "a", "msgBody.2", "b", "deduplicationId", "race"};
         var racing = IntStream.range(0, 20)
                 .mapToObj(i -> (i % 2 == 0 ? leader : follower).caller.callAsync("BatchSendMessage", send))

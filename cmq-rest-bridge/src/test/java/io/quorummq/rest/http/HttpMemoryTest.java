@@ -37,7 +37,7 @@ final class HttpMemoryTest {
     }
 
     @Test
-    void theOldestUnreadResponseIsDroppedForANewOne() throws IOException {
+    void oldestUnreadResponseIsDroppedToMakeRoomForNewOne() throws IOException {
         var body = "x".repeat(900_000);
         cmq.call("CreateQueue", "queueName", "orders", "maxMsgSize", MEGABYTE);
         for (var i = 0; i < 24; i++) {
@@ -58,7 +58,7 @@ final class HttpMemoryTest {
     }
 
     @Test
-    void connectionsAreClosedWhenTheirLongHeadersDoNotFit() throws IOException {
+    void connectionsAreClosedWhenLongHeadersExceedMemoryLimit() throws IOException {
         var name = "x".repeat(60_000);
         for (var i = 0; i < 20; i++) {
             send("GET /?" + name);

@@ -16,7 +16,7 @@ final class JsonAnswersTest {
     private final JsonAnswers answers = new JsonAnswers(false);
 
     @Test
-    void aSuccessIsItsCodeItsIdsAndItsMembersInOrder() {
+    void successResponseHasCodeIdsAndFieldsInOrder() {
         var members = new LinkedHashMap<String, Object>();
         members.put("msgBody", "\"grüße\"\n");
         members.put("enqueueTime", 1_795_521_600L);
@@ -30,7 +30,7 @@ final class JsonAnswersTest {
     }
 
     @Test
-    void aRefusalHasItsCodeInTheMessageBehindAGateway() {
+    void gatewayModeMovesErrorCodeIntoMessage() {
         var refusal = Reply.refusal(CmqError.QUEUE_NOT_FOUND.exception());
 
         assertThat(written(answers, refusal)).startsWith("{\"code\":4440,\"message\":\"(10100)");
@@ -38,7 +38,7 @@ final class JsonAnswersTest {
     }
 
     @Test
-    void theCodeOfAnAnswerIsReadBack() {
+    void codeIsReadFromSerializedResponse() {
         var refusal = answers.write(Reply.refusal(CmqError.QUEUE_NOT_FOUND.exception()), 1, 0);
 
         assertThat(answers.code(refusal)).isEqualTo(4440);
@@ -46,7 +46,7 @@ final class JsonAnswersTest {
     }
 
     @Test
-    void halfACharacterIsWrittenAsTheReplacementForIt() {
+    void unpairedSurrogateIsWrittenAsReplacementCharacter() {
         assertThat(written(answers, Reply.of("msgBody", "a\uD83Db"))).endsWith("\"msgBody\":\"a\uFFFDb\"}");
     }
 

@@ -29,7 +29,7 @@ final class MessageActionsTest {
     }
 
     @Test
-    void whatIsSentIsReceivedOnceAndDeleted() {
+    void sentMessageIsReceivedOnceAndDeleted() {
         var sent = cmq.call("SendMessage", "queueName", "orders", "msgBody", "héllo &=+%/?#:;\"' 中文 😀\ttab\nline");
 
         var received = cmq.call("ReceiveMessage", "queueName", "orders");
@@ -54,7 +54,7 @@ final class MessageActionsTest {
     }
 
     @Test
-    void anUndeletedMessageComesBackWithANewHandleAndTheOldOneIsRefused() {
+    void undeletedMessageIsRedeliveredAndOldHandleIsRejected() {
         cmq.call("SendMessage", "queueName", "orders", "msgBody", "again");
         var first = cmq.call("ReceiveMessage", "queueName", "orders");
 
@@ -72,7 +72,7 @@ final class MessageActionsTest {
     }
 
     @Test
-    void aDelayedMessageIsCountedAndBecomesVisibleAfterItsDelay() {
+    void delayedMessageIsCountedAndBecomesVisibleAfterDelay() {
         cmq.call("SendMessage", "queueName", "orders", "msgBody", "later", "delaySeconds", "10");
 
         assertThat(cmq.call("GetQueueAttributes", "queueName", "orders"))
@@ -87,7 +87,7 @@ final class MessageActionsTest {
     }
 
     @Test
-    void batchesKeepTheOrderOfTheirIndicesFromZeroOrOne() {
+    void batchKeepsIndexOrderStartingFromZeroOrOne() {
         var fromZero = new ArrayList<String>(List.of("queueName", "orders"));
         for (var i = 0; i < 16; i++) {
             fromZero.add("msgBody." + i);
@@ -111,7 +111,7 @@ final class MessageActionsTest {
     }
 
     @Test
-    void batchDeleteListsWhatItCouldNotDelete() {
+    void batchDeleteListsFailedHandles() {
         cmq.call("BatchSendMessage", "queueName", "orders", "msgBody.1", "a", "msgBody.2", "b");
         var received = messages(cmq.call("BatchReceiveMessage", "queueName", "orders", "numOfMsg", "16"));
 
@@ -147,7 +147,7 @@ final class MessageActionsTest {
     }
 
     @Test
-    void aLongPollIsAnsweredAsSoonAsAMessageIsThere() {
+    void longPollReturnsAsSoonAsMessageArrives() {
         var waiting = cmq.callAsync("ReceiveMessage", "queueName", "orders", "pollingWaitSeconds", "30");
         await().until(() -> fixture.broker.waiters("orders") == 1);
 
@@ -159,7 +159,7 @@ final class MessageActionsTest {
     }
 
     @Test
-    void aLongPollEndsWithNoMessageAfterTheTimeThatTheCallerOrTheQueueSays() {
+    void longPollTimesOutAfterRequestOrQueuePollingTime() {
         cmq.call("CreateQueue", "queueName", "patient", "pollingWaitSeconds", "20");
         var byCaller = cmq.callAsync("ReceiveMessage", "queueName", "patient", "pollingWaitSeconds", "5");
         var byQueue = cmq.callAsync("BatchReceiveMessage", "queueName", "patient", "numOfMsg", "3");
@@ -177,7 +177,7 @@ final class MessageActionsTest {
     }
 
     @Test
-    void numbersAreNumbersAndIdsAreStrings() {
+    void numericFieldsAreJsonNumbersAndIdsAreStrings() {
         var sent = cmq.call(
                 "SendMessage", "queueName", "orders", "msgBody", "x", "clientRequestId", "18446744073709551615");
 

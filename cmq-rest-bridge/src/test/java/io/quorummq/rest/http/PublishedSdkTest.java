@@ -171,7 +171,7 @@ final class PublishedSdkTest {
     }
 
     @Test
-    void writingBackWhatWasReadSetsNoLimit() throws Exception {
+    void writingBackUnchangedAttributesSetsNoLimit() throws Exception {
         fixture.broker.createUngoverned("from-jms");
         var queue = account("POST", "sha1").getQueue("from-jms");
 

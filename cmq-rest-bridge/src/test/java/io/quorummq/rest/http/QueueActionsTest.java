@@ -24,7 +24,7 @@ final class QueueActionsTest {
     }
 
     @Test
-    void aNewQueueHasTheDocumentedDefaultsAndEveryDocumentedMember() {
+    void newQueueHasDocumentedDefaultsAndFields() {
         var created = cmq.call("CreateQueue", "queueName", "orders");
 
         var attributes = cmq.call("GetQueueAttributes", "queueName", "ORDERS");
@@ -57,7 +57,7 @@ final class QueueActionsTest {
     }
 
     @Test
-    void setQueueAttributesChangesWhatIsGivenAndAnswersAllOfIt() {
+    void setQueueAttributesUpdatesGivenValuesAndReturnsAll() {
         fixture.broker.createUngoverned("from-jms");
 
         var set = cmq.call(
@@ -81,7 +81,7 @@ final class QueueActionsTest {
     }
 
     @Test
-    void noneTakesAnAttributeAwayAndAnEmptyValueLeavesIt() {
+    void noneClearsAttributeAndEmptyValueKeepsIt() {
         cmq.call("CreateQueue", "queueName", "dead");
         var policy = "{\"deadLetterQueue\":\"dead\",\"policy\":0,\"maxReceiveCount\":3}";
         cmq.call("CreateQueue", "queueName", "orders", "visibilityTimeout", "5", "deadLetterPolicy", policy);
@@ -100,7 +100,7 @@ final class QueueActionsTest {
     }
 
     @Test
-    void aPreviewAnswersAsTheChangeWouldAndChangesNothing() {
+    void previewReturnsResultWithoutApplyingChange() {
         fixture.broker.createUngoverned("orders");
         cmq.call("SendMessage", "queueName", "orders", "msgBody", "old");
         fixture.clock.advance(Duration.ofMinutes(2));
@@ -122,7 +122,7 @@ final class QueueActionsTest {
     }
 
     @Test
-    void listsArePagedAndCountAllMatches() {
+    void listIsPaginatedAndCountsAllMatches() {
         for (var i = 0; i < 25; i++) {
             cmq.call("CreateQueue", "queueName", "q%02d".formatted(i));
         }
@@ -138,7 +138,7 @@ final class QueueActionsTest {
     }
 
     @Test
-    void deadLettersAreBoundAsJsonOrFlatListedAndUnbound() {
+    void deadLetterPolicyCanBeSetAsJsonOrFlatListedAndUnbound() {
         var target = cmq.call("CreateQueue", "queueName", "dead");
         cmq.call(
                 "CreateQueue",
@@ -174,7 +174,7 @@ final class QueueActionsTest {
     }
 
     @Test
-    void clearAndDeleteTakeTheMessagesAway() {
+    void clearAndDeleteRemoveMessages() {
         cmq.call("CreateQueue", "queueName", "orders");
         cmq.call("SendMessage", "queueName", "orders", "msgBody", "x");
 
@@ -186,7 +186,7 @@ final class QueueActionsTest {
     }
 
     @Test
-    void theRouteOfAQueueIsTheAdvertisedAddressesElseTheHostOfTheRequest() {
+    void queueRouteIsAdvertisedAddressesOrRequestHost() {
         cmq.call("CreateQueue", "queueName", "orders");
 
         assertThat(cmq.call("QueryQueueRoute", "queueName", "orders")).containsEntry("addr", List.of("a:1", "b:2"));

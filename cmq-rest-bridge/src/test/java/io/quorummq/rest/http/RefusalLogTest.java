@@ -49,7 +49,7 @@ final class RefusalLogTest {
     }
 
     @Test
-    void theLogSaysWhetherKeyTimeOrTextWasWrong() {
+    void logStatesWhetherKeyTimestampOrSignedTextWasWrong() {
         try (var fixture = new CmqFixture()) {
             var caller = fixture.caller();
             var wrongKey = caller.signed("POST", PATH, "SendMessage", "msgBody", "private");
@@ -79,7 +79,7 @@ final class RefusalLogTest {
     }
 
     @Test
-    void nobodyCanWriteLinesOfHisOwn() {
+    void callerCannotInjectLogLines() {
         try (var fixture = new CmqFixture()) {
             var caller = fixture.caller();
 

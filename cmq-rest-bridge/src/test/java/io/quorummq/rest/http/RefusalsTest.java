@@ -102,7 +102,7 @@ final class RefusalsTest {
             BatchDeleteMessage | queueName=orders                          | 4000 (10390)lacked of required parameter receiptHandle.n
             RewindQueue | queueName=orders startConsumeTime=1              | 6050 (10670)your queue cannot be rewinded
             """)
-    void eachIsAnsweredInCmqsWords(String action, String parameters, String expected) {
+    void errorHasCmqCodeAndText(String action, String parameters, String expected) {
         cmq.call("CreateQueue", "queueName", "orders");
         cmq.call("CreateQueue", "queueName", "dead");
         cmq.call(
@@ -123,7 +123,7 @@ final class RefusalsTest {
     }
 
     @Test
-    void aDeduplicationIdIsOfUpTo127VisibleAsciiCharacters() {
+    void deduplicationIdAllowsUpTo127VisibleAsciiCharacters() {
         cmq.call("CreateQueue", "queueName", "orders");
         var longest = "!~" + "x".repeat(125);
 
@@ -140,7 +140,7 @@ final class RefusalsTest {
     }
 
     @Test
-    void aBatchOfMoreThanSixteenIsRefused() {
+    void rejectsBatchOfMoreThanSixteenMessages() {
         cmq.call("CreateQueue", "queueName", "orders");
         var parameters = new ArrayList<String>(List.of("queueName", "orders"));
         for (var i = 1; i <= 17; i++) {
@@ -156,7 +156,7 @@ final class RefusalsTest {
     }
 
     @Test
-    void aBatchOfMoreThanAMegabyteIsRefusedAsAWhole() {
+    void rejectsWholeBatchLargerThanOneMegabyte() {
         try (var large = new CmqFixture(Map.of("max-request-bytes", "4000000"))) {
             var caller = large.caller();
             large.broker.createUngoverned("from-jms");
@@ -176,7 +176,7 @@ final class RefusalsTest {
     }
 
     @Test
-    void sizesAreBoundByTheQueueAndOnUngovernedQueuesByTheApiAlone() {
+    void messageSizeIsLimitedByQueueOrByApiForUngovernedQueue() {
         cmq.call("CreateQueue", "queueName", "small", "maxMsgSize", "1024");
         fixture.broker.createUngoverned("from-jms");
 
@@ -194,7 +194,7 @@ final class RefusalsTest {
     }
 
     @Test
-    void aFullQueueRefusesSendsWhenItIsGoverned() {
+    void fullGovernedQueueRejectsSends() {
         cmq.call("CreateQueue", "queueName", "orders", "maxMsgHeapNum", "1000000");
         fixture.broker.createUngoverned("from-jms");
         fixture.broker.pretend(999_999);
@@ -211,7 +211,7 @@ final class RefusalsTest {
     }
 
     @Test
-    void oneQueueTooManyAndOneDeadLetterSourceTooManyAreRefused() {
+    void rejectsQueuesAndDeadLetterSourcesAboveLimit() {
         cmq.call("CreateQueue", "queueName", "dead");
         for (var i = 0; i < 6; i++) {
             assertThat(bind("source" + i)).containsEntry("code", 0L);
@@ -243,7 +243,7 @@ final class RefusalsTest {
     }
 
     @Test
-    void aBugIsAnsweredAsTheActionsFailureAndTellsNothing() {
+    void internalErrorReturnsActionFailureWithoutDetails() {
         cmq.call("CreateQueue", "queueName", "orders");
         fixture.broker.failWith(new IllegalStateException("secret detail"));
 
@@ -259,7 +259,7 @@ final class RefusalsTest {
     }
 
     @Test
-    void withoutAnActiveBrokerCallsFailButTheServerAnswers() {
+    void callsReturnErrorWhenNoBrokerIsActive() {
         fixture.active = false;
 
         assertThat(cmq.call("ListQueue"))
@@ -270,7 +270,7 @@ final class RefusalsTest {
     }
 
     @Test
-    void createsThatRaceMakeOneQueue() {
+    void concurrentCreatesProduceOneQueue() {
         var calls = new ArrayList<CompletableFuture<Map<String, Object>>>();
         for (var i = 0; i < 20; i++) {
             calls.add(cmq.callAsync("CreateQueue", "queueName", i % 2 == 0 ? "race" : "RACE"));

@@ -39,7 +39,7 @@ final class RequestParsingTest {
     }
 
     @Test
-    void aPostIsReadFromItsBodyAloneWhateverItsQueryAndContentTypeSay() {
+    void postIsParsedFromBodyRegardlessOfQueryAndContentType() {
         var form = CmqCaller.encode(
                 cmq.signed("POST", "/v2/index.php", "SendMessage", "queueName", "orders", "msgBody", "x"));
         var request = HttpRequest.newBuilder(fixture.server
@@ -60,7 +60,7 @@ final class RequestParsingTest {
     }
 
     @Test
-    void theAnswerIsJsonWithStatus200AndSaysNothingOfTheServer() {
+    void responseIsJsonWithStatus200AndNoServerHeaders() {
         var response = cmq.send(cmq.request("/v2/index.php", "Action=x"));
 
         assertThat(response.statusCode()).isEqualTo(200);
@@ -71,7 +71,7 @@ final class RequestParsingTest {
 
     @ParameterizedTest(name = "{0}")
     @CsvSource({"/", "/v2/index.php", "/v2/index.php/v2/index.php"})
-    void getAndPostWorkOnEachPathThatSdksUse(String path) {
+    void getAndPostWorkOnEveryPathThatSdksUse(String path) {
         assertThat(cmq.get(path, "SendMessage", "queueName", "orders", "msgBody", "a b+c/ü"))
                 .containsEntry("code", 0L);
         var form = CmqCaller.encode(cmq.signed("POST", "/v2/index.php", "ReceiveMessage", "queueName", "orders"));
@@ -79,7 +79,7 @@ final class RequestParsingTest {
     }
 
     @Test
-    void otherPathsAreNotFoundAndOtherMethodsAreRefusedInCmqsWords() {
+    void unknownPathReturns404AndOtherMethodsReturnCmqError() {
         var endpoint = fixture.server.endpoints().get(0);
 
         assertThat(cmq.send(cmq.request("/other", "Action=x")).statusCode()).isEqualTo(404);
@@ -93,7 +93,7 @@ final class RequestParsingTest {
     }
 
     @Test
-    void blanksAndHexDigitsComeInAllSpellingsAndActionsInAnyCase() {
+    void acceptsAllSpaceAndHexEncodingsAndAnyActionCase() {
         var signed = cmq.signed("POST", "/v2/index.php", "sendMESSAGE", "queueName", "orders", "msgBody", "a b c/ü");
         var form = CmqCaller.encode(signed).replace("a+b+c%2F%C3%BC", "a%20b+c%2f%c3%bC");
 
@@ -139,7 +139,7 @@ final class RequestParsingTest {
             Action=a%00b    | (10390)lacked of required parameter Timestamp
             clientRequestId=x | (10360)parameter clientRequestId error type
             """)
-    void malformedFormsAreRefused(String form, String message) {
+    void rejectsMalformedForm(String form, String message) {
         assertThat(cmq.postRaw("/v2/index.php", form))
                 .containsEntry("code", 4000L)
                 .extractingByKey("message")
@@ -148,7 +148,7 @@ final class RequestParsingTest {
     }
 
     @Test
-    void tooManyParametersAreRefused() {
+    void rejectsTooManyParameters() {
         var form = IntStream.range(0, 300).mapToObj(i -> "k" + i + "=").collect(Collectors.joining("&"));
 
         assertThat(cmq.postRaw("/v2/index.php", form))
@@ -158,7 +158,7 @@ final class RequestParsingTest {
     }
 
     @Test
-    void aNulInABodyArrivesAndInANameIsRefused() {
+    void nulCharacterIsAllowedInBodyAndRejectedInName() {
         assertThat(cmq.call("SendMessage", "queueName", "orders", "msgBody", "a\0b"))
                 .containsEntry("code", 0L);
         assertThat(cmq.call("ReceiveMessage", "queueName", "orders")).containsEntry("msgBody", "a\0b");
@@ -167,7 +167,7 @@ final class RequestParsingTest {
     }
 
     @Test
-    void verdictsComeInTheDocumentedOrder() {
+    void authenticationChecksRunInDocumentedOrder() {
         var old = Long.toString(CmqFixture.NOON.getEpochSecond() - 7201);
         var future = Long.toString(CmqFixture.NOON.getEpochSecond() + 7201);
         var edge = Long.toString(CmqFixture.NOON.getEpochSecond() - 7200);
@@ -202,7 +202,7 @@ final class RequestParsingTest {
     }
 
     @Test
-    void aSignatureOfAnotherRequestIsRefused() {
+    void rejectsSignatureOfDifferentRequest() {
         var request = cmq.signed("POST", "/v2/index.php", "SendMessage", "queueName", "orders", "msgBody", "x");
         request.put("msgBody", "y");
 
@@ -211,7 +211,7 @@ final class RequestParsingTest {
     }
 
     @Test
-    void theVectorsOfThePublishedSdksAreLetIn() throws IOException {
+    void acceptsSignatureVectorsOfPublishedSdks() throws IOException {
         String text;
         try (var resource = RequestParsingTest.class.getResourceAsStream("/cmq-signature-vectors.json")) {
             assertThat(resource).isNotNull();
@@ -249,7 +249,7 @@ final class RequestParsingTest {
     }
 
     @Test
-    void behindTheGatewaySwitchRefusalsKeepTheirCodeInTheText() {
+    void gatewayModeMovesErrorCodeIntoMessage() {
         try (var gateway = new CmqFixture(Map.of("gateway-errors", "true"))) {
             var caller = gateway.caller();
             caller.call("CreateQueue", "queueName", "orders");

@@ -37,7 +37,7 @@ final class RestSettingsTest {
     }
 
     @Test
-    void everyDefaultIsPinned() {
+    void defaultsHaveExpectedValues() {
         assertThat(RestSettings.of(Map.of(), LARGE_HEAP))
                 .isEqualTo(new RestSettings(
                         List.of(new Endpoint(false, "127.0.0.1", 8080)),
@@ -60,7 +60,7 @@ final class RestSettingsTest {
     }
 
     @Test
-    void everyKeyIsPinned() {
+    void everyKeyIsRead() {
         var all = Map.ofEntries(
                 Map.entry("host", "0.0.0.0"),
                 Map.entry("port", "1"),
@@ -139,7 +139,7 @@ final class RestSettingsTest {
             push-proxy-bypass-networks | localhost | 'localhost'; allowed: addresses and networks
             https-port            | 8443      | endpoint needs 'key-store' and 'key-store-password'
             """)
-    void badValuesAreRefusedByName(String key, String value, String message) {
+    void invalidValueIsRejectedWithKeyName(String key, String value, String message) {
         assertThatExceptionOfType(ConfigurationException.class)
                 .isThrownBy(() -> RestSettings.of(Map.of(key, value), LARGE_HEAP))
                 .withMessageContaining(message);

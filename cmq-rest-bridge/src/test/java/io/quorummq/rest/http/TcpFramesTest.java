@@ -48,7 +48,7 @@ final class TcpFramesTest {
                 "0000080000000a7f",
                 "000007000000ff"
             })
-    void whatIsNoFrameEndsTheConnection(String bytes) throws IOException {
+    void invalidFrameClosesConnection(String bytes) throws IOException {
         try (var socket = connect()) {
             socket.getOutputStream().write(HEX.parseHex(bytes));
             assertThat(socket.getInputStream().read()).isEqualTo(-1);
@@ -56,7 +56,7 @@ final class TcpFramesTest {
     }
 
     @Test
-    void nothingIsDoneWithoutALogin() throws IOException {
+    void requestWithoutLoginIsRejected() throws IOException {
         for (var first : Map.of(PULL, "not authenticated", auth("wrong"), "authentication failed")
                 .entrySet()) {
             try (var socket = connect()) {
@@ -68,7 +68,7 @@ final class TcpFramesTest {
     }
 
     @Test
-    void moreRequestsThanAreHeldAtOnceAreAllAnswered() throws IOException {
+    void requestsAboveInFlightLimitAllReceiveResponses() throws IOException {
         fixture.caller().call("CreateQueue", "queueName", "q");
         try (var socket = loggedIn(connect())) {
             for (var i = 0; i < 1500; i++) {
@@ -84,7 +84,7 @@ final class TcpFramesTest {
     }
 
     @Test
-    void receivesEndWithTheirConnection() throws IOException {
+    void longPollsEndWhenConnectionCloses() throws IOException {
         fixture.caller().call("CreateQueue", "queueName", "q");
         try (var socket = loggedIn(connect())) {
             send(socket, PULL);
@@ -97,7 +97,7 @@ final class TcpFramesTest {
     }
 
     @Test
-    void aNodeThatStopsAnswersWhatItHasBegunAndBeginsNothing() throws IOException {
+    void stoppingNodeCompletesInFlightRequestsAndStartsNoNewOnes() throws IOException {
         fixture.caller().call("CreateQueue", "queueName", "q");
         var queue = fixture.broker.queues().get(0);
         var durable = new CompletableFuture<Void>();
@@ -121,7 +121,7 @@ final class TcpFramesTest {
     }
 
     @Test
-    void routesLeadToAPortOfItsOwnWhereThereIsOne() throws IOException {
+    void routeUsesDedicatedTcpPortWhenConfigured() throws IOException {
         int port;
         try (var free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             port = free.getLocalPort();

@@ -35,7 +35,7 @@ final class TopicActionsTest {
     }
 
     @Test
-    void aNewTopicHasTheDocumentedDefaultsAndEveryDocumentedMember() {
+    void newTopicHasDocumentedDefaultsAndFields() {
         var created = cmq.call("CreateTopic", "topicName", "news");
 
         var noon = CmqFixture.NOON.getEpochSecond();
@@ -56,7 +56,7 @@ final class TopicActionsTest {
     }
 
     @Test
-    void setTopicAttributesChangesTheSizeAloneAndDeleteTakesTheTopicAway() {
+    void setTopicAttributesChangesOnlySizeAndDeleteRemovesTopic() {
         cmq.call("CreateTopic", "topicName", "news", "filterType", "2", "maxMsgSize", "2000");
         fixture.clock.advance(Duration.ofSeconds(7));
 
@@ -73,7 +73,7 @@ final class TopicActionsTest {
     }
 
     @Test
-    void topicsAndSubscriptionsArePaged() {
+    void topicAndSubscriptionListsArePaginated() {
         for (var i = 0; i < 25; i++) {
             cmq.call("CreateTopic", "topicName", "t%02d".formatted(i));
             subscribe("t00", "s%02d".formatted(i), HOOK);
@@ -96,7 +96,7 @@ final class TopicActionsTest {
     /** CMQ's own demo sends the format JSON for a queue subscription. */
     @ParameterizedTest
     @CsvSource({"queue,JSON", "Queue,SIMPLIFIED", "QUEUE,''"})
-    void aSubscribedQueueGetsTheBodyAlone(String protocol, String format) {
+    void subscribedQueueReceivesOnlyBody(String protocol, String format) {
         cmq.call("CreateQueue", "queueName", "orders");
         cmq.call("CreateTopic", "topicName", "news");
         var made = cmq.call(
@@ -134,7 +134,7 @@ final class TopicActionsTest {
     }
 
     @Test
-    void anEndpointHasCmqsDefaultsAndEachOfItsAttributesCanBeChangedAlone() {
+    void httpSubscriptionHasCmqDefaultsAndAttributesChangeIndividually() {
         cmq.call("CreateTopic", "topicName", "news");
         cmq.call("CreateQueue", "queueName", "dead");
         subscribe("news", "hook", HOOK);
@@ -182,7 +182,7 @@ final class TopicActionsTest {
     }
 
     @Test
-    void theStrategyOfAQueueSubscriptionChangesOnlyWhenItIsNamed() {
+    void queueSubscriptionStrategyChangesOnlyWhenSpecified() {
         cmq.call("CreateTopic", "topicName", "news");
         cmq.call("CreateQueue", "queueName", "orders");
         cmq.call("Subscribe", "topicName", "news", "subscriptionName", "s", "protocol", "queue", "endpoint", "orders");
@@ -196,7 +196,7 @@ final class TopicActionsTest {
 
     @ParameterizedTest
     @CsvSource({"http://my_service:8080/", "https://bücher.test/订单?名=值"})
-    void anEndpointReadsBackAsItWasGiven(String endpoint) {
+    void endpointIsReturnedAsGiven(String endpoint) {
         cmq.call("CreateTopic", "topicName", "news");
 
         subscribe("news", "hook", endpoint);
@@ -205,7 +205,7 @@ final class TopicActionsTest {
     }
 
     @Test
-    void aPrefixedKeyThatSignsWithItsTextDoesSoUntilAnotherKeyIsSet() {
+    void prefixedKeyStoredAsPlainTextStaysSoUntilReplaced() {
         cmq.call("CreateTopic", "topicName", "news");
         fixture.broker.level = needed -> needed <= FeatureLevel.TOPICS;
         subscribe("news", "hook", HOOK, "signatureKey", "whsec_b2xk");
@@ -223,7 +223,7 @@ final class TopicActionsTest {
     }
 
     @Test
-    void tagsChooseWhoGetsAMessageUntilTheyAreCleared() {
+    void filterTagsSelectRecipientsUntilCleared() {
         cmq.call("CreateTopic", "topicName", "news");
         var fruit = subscribe("news", "fruit", HOOK, "filterTag.1", "apple", "filterTag.2", "pear");
         var all = subscribe("news", "all", HOOK);
@@ -244,7 +244,7 @@ final class TopicActionsTest {
     }
 
     @Test
-    void routingKeysChooseWhoGetsABatch() {
+    void routingKeySelectsRecipientsOfBatch() {
         cmq.call("CreateTopic", "topicName", "news", "filterType", "2");
         var any = subscribe("news", "any", HOOK, "bindingKey.1", "sport.*", "bindingKey.2", "#.final");
 
@@ -269,7 +269,7 @@ final class TopicActionsTest {
     }
 
     @Test
-    void whoUnsubscribesGetsNothingMore() {
+    void unsubscribedEndpointReceivesNoMoreMessages() {
         cmq.call("CreateTopic", "topicName", "news");
         subscribe("news", "hook", HOOK);
 

@@ -130,7 +130,7 @@ final class TopicRefusalsTest {
             Unsubscribe | topicName=news subscriptionName=none | 4000 (10560)subscription is not existed
             ListSubscriptionByTopic | topicName=none | 4440 (10600)topic is not existed, or deleted
             """)
-    void eachIsAnsweredInCmqsWordsAndChangesNothing(String action, String parameters, String expected) {
+    void errorHasCmqCodeAndTextAndChangesNothing(String action, String parameters, String expected) {
         var before = state();
 
         var answer = call(action + " " + parameters);
@@ -141,7 +141,7 @@ final class TopicRefusalsTest {
     }
 
     @Test
-    void oneSubscriptionTooManyAndOneTopicTooManyAreRefused() {
+    void rejectsSubscriptionsAndTopicsAboveLimit() {
         try (var many = new CmqFixture()) {
             var caller = many.caller();
             var topics = many.broker.topics();

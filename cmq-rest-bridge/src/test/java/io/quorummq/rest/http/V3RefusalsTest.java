@@ -32,7 +32,8 @@ final class V3RefusalsTest {
                 "DescribeCmqQueues | 2020-02-17 | 0 | {\"Limit\":1.5} | InvalidParameter",
                 "DescribeCmqQueues | 2020-02-17 | 0 | {\"Limit\":51} | InvalidParameterValue"
             })
-    void answers(String action, String version, int age, String body, String word) throws Exception {
+    void respondsWithExpectedResultOrErrorCode(String action, String version, int age, String body, String word)
+            throws Exception {
         var endpoint = fixture.server.endpoints().get(0);
         var time = Long.toString(CmqFixture.NOON.getEpochSecond() - age);
         var scope = "2026-11-24/tdmq/tc3_request";

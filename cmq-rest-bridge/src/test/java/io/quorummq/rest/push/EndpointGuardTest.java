@@ -20,14 +20,14 @@ import org.junit.jupiter.api.Test;
 /** Tests the guard with a stub resolver, so that no DNS lookup or connection is made. */
 final class EndpointGuardTest {
     @Test
-    void whatWasCheckedIsWhatIsConnectedTo() {
+    void returnsExactlyTheCheckedAddresses() {
         assertThat(resolved("", "8.8.8.8", "2606:4700::1111"))
                 .extracting(found -> found.getAddress().getHostAddress())
                 .containsExactly("8.8.8.8", "2606:4700:0:0:0:0:0:1111");
     }
 
     @Test
-    void oneForbiddenAddressForbidsTheName() {
+    void oneForbiddenAddressRejectsHostName() {
         assertThatExceptionOfType(CompletionException.class)
                 .isThrownBy(() -> resolved("", "8.8.8.8", "10.1.2.3"))
                 .havingCause()
@@ -37,7 +37,7 @@ final class EndpointGuardTest {
     }
 
     @Test
-    void networksThatAreAllowedMayBeCalledInEveryForm() {
+    void allowedNetworksAreAcceptedInEveryAddressForm() {
         assertThat(resolved("10.1.0.0/16,fd00::/8", "10.1.2.3", "::ffff:10.1.2.3", "64:ff9b::a01:203", "fd00::1"))
                 .hasSize(4);
         assertThatExceptionOfType(CompletionException.class)
@@ -46,7 +46,7 @@ final class EndpointGuardTest {
     }
 
     @Test
-    void theNodesThemselvesAreForbiddenWhereverTheyAre() {
+    void clusterNodeAddressIsForbiddenUnlessExplicitlyAllowed() {
         assertThatExceptionOfType(CompletionException.class)
                 .isThrownBy(() -> resolved("", "9.9.9.9"))
                 .withCauseInstanceOf(ForbiddenAddressException.class);
@@ -54,7 +54,7 @@ final class EndpointGuardTest {
     }
 
     @Test
-    void aNameThatIsNotFoundIsAFailureToo() {
+    void unknownHostFailsResolution() {
         assertThatExceptionOfType(CompletionException.class)
                 .isThrownBy(() -> resolved(""))
                 .withCauseInstanceOf(UnknownHostException.class);

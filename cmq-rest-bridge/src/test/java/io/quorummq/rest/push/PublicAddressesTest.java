@@ -33,7 +33,7 @@ final class PublicAddressesTest {
                 "2002:808:808::1",
                 "::ffff:8.8.8.8"
             })
-    void publicAddressesAre(String address) throws UnknownHostException {
+    void publicAddressesAreClassifiedAsPublic(String address) throws UnknownHostException {
         assertThat(PublicAddresses.include(InetAddress.getByName(address))).isTrue();
     }
 
@@ -84,7 +84,7 @@ final class PublicAddressesTest {
                 "2002:a9fe:a9fe::",
                 "2002:c0a8:1::5"
             })
-    void allOthersAreNot(String address) throws UnknownHostException {
+    void privateAndReservedAddressesAreNotPublic(String address) throws UnknownHostException {
         assertThat(PublicAddresses.include(InetAddress.getByName(address))).isFalse();
     }
 
@@ -101,7 +101,7 @@ final class PublicAddressesTest {
                 "fd00::/200",
                 "*"
             })
-    void whatIsNoNetworkIsRefusedWithoutBeingLookedUp(String text) {
+    void invalidNetworkIsRejectedWithoutDnsLookup(String text) {
         assertThatIllegalArgumentException().isThrownBy(() -> new Networks(List.of(text)));
     }
 }

@@ -35,7 +35,7 @@ final class PushClientTest {
     }
 
     @Test
-    void theMessageIsPostedToExactlyThatAddress() throws Exception {
+    void messageIsPostedToExactUrl() throws Exception {
         try (var endpoint = new RawEndpoint(RawEndpoint.always("HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n"))) {
             assertThat(post(endpoint.uri("/a%20b/?token=x%2Fy&flag&=")).join()).isEqualTo(200);
 
@@ -57,7 +57,7 @@ final class PushClientTest {
                 "HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 204 No Content\r\n\r\n",
                 "HTTP/1.0 204 \r\n\r\n"
             })
-    void theStatusIsThatOfTheAnswer(String response) throws Exception {
+    void returnsStatusOfFinalResponse(String response) throws Exception {
         try (var endpoint = new RawEndpoint(RawEndpoint.always(response))) {
             assertThat(post(endpoint.uri("/")).join()).isEqualTo(204);
         }
@@ -65,7 +65,7 @@ final class PushClientTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"102", "103", "104", "199", "100 100", "103 100 102 150 103"})
-    void interimResponsesAreSkippedAndLeaveTheConnectionUsable(String statuses) throws Exception {
+    void interimResponsesAreSkippedAndConnectionStaysUsable(String statuses) throws Exception {
         var interim = statuses.replaceAll("(\\d+) ?", "HTTP/1.1 $1 Wait\r\nLink: </a.css>\r\n\r\n");
         try (var endpoint = new RawEndpoint(RawEndpoint.always(interim + "HTTP/1.1 204 No Content\r\n\r\n"))) {
             for (var i = 0; i < 3; i++) {
@@ -76,7 +76,7 @@ final class PushClientTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"HTTP/1.1 104 Wait\r\n\r\n", "HTTP/1.1 103 Early Hints\r\nLink: <"})
-    void aRequestWithoutAFinalResponseFailsAtItsDeadline(String response) throws Exception {
+    void requestWithoutFinalResponseFailsAtDeadline(String response) throws Exception {
         try (var endpoint = new RawEndpoint(RawEndpoint.always(response))) {
             assertThat(post("a", endpoint.uri("/"), Duration.ofMillis(500)))
                     .failsWithin(LONG)
@@ -88,7 +88,7 @@ final class PushClientTest {
     }
 
     @Test
-    void theDeadlineIncludesNameResolution() {
+    void deadlineIncludesNameResolution() {
         var settings = new PushSettings(new Networks(List.of()), Optional.empty());
         try (var client = new PushClient(
                 1, settings, address -> false, InstantSource.system(), system -> (host, port, context, never) -> {})) {
@@ -136,7 +136,7 @@ final class PushClientTest {
             429 | -5                            |                               |
             500 | 120                           |                               |
             """)
-    void retryAfterIsReadWithinItsLimits(int status, String retryAfter, String date, Long seconds) throws Exception {
+    void retryAfterIsParsedAndClamped(int status, String retryAfter, String date, Long seconds) throws Exception {
         try (var endpoint = new RawEndpoint(RawEndpoint.always("HTTP/1.1 " + status + " Later\r\nRetry-After: "
                 + retryAfter + (date == null ? "" : "\r\nDate: " + date) + "\r\nContent-Length: 0\r\n\r\n"))) {
             assertThat(CLIENT.post("a", endpoint.uri("/"), Samples.request(), LONG)
@@ -167,7 +167,7 @@ final class PushClientTest {
     }
 
     @Test
-    void redirectsAreNotFollowedAndCookiesNotKept() throws Exception {
+    void redirectsAreNotFollowedAndCookiesAreNotStored() throws Exception {
         try (var other = new RawEndpoint(RawEndpoint.always("HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n"));
                 var endpoint = new RawEndpoint(RawEndpoint.always("HTTP/1.1 307 Elsewhere\r\nLocation: "
                         + other.uri("/") + "\r\nSet-Cookie: a=b\r\nContent-Length: 0\r\n\r\n"))) {
@@ -180,7 +180,7 @@ final class PushClientTest {
     }
 
     @Test
-    void theStatusCountsWhateverTheBodyIs() throws Exception {
+    void statusIsReturnedDespiteEndlessOrStalledBody() throws Exception {
         try (var endless = new RawEndpoint((request, out) -> {
                     out.write("HTTP/1.1 200 OK\r\nContent-Length: 1000000000\r\n\r\n".getBytes(ISO_8859_1));
                     while (true) {
@@ -195,7 +195,7 @@ final class PushClientTest {
     }
 
     @Test
-    void whoDoesNotAnswerInTimeHasFailed() throws Exception {
+    void unresponsiveEndpointTimesOut() throws Exception {
         try (var silent = new RawEndpoint((request, out) -> {})) {
             assertThatThrownBy(() ->
                             post("a", silent.uri("/"), Duration.ofMillis(300)).join())
@@ -205,14 +205,14 @@ final class PushClientTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"SSH-2.0-x\r\n\r\n", "HTTP/1.1 200 OK\r\nX: 20000\r\n\r\n"})
-    void whatIsNoAnswerOrHasTooLongHeadersHasFailed(String response) throws Exception {
+    void invalidResponseOrOversizedHeadersFailRequest(String response) throws Exception {
         try (var endpoint = new RawEndpoint(RawEndpoint.always(response.replace("20000", "x".repeat(20_000))))) {
             assertThatThrownBy(() -> post(endpoint.uri("/")).join()).isNotNull();
         }
     }
 
     @Test
-    void aHostThatIsNotAllowedIsNotEvenConnectedTo() throws Exception {
+    void forbiddenHostIsNeverConnectedTo() throws Exception {
         try (var endpoint = new RawEndpoint(RawEndpoint.always("HTTP/1.1 200 OK\r\n\r\n"));
                 var client = new PushClient(
                         2,
@@ -234,7 +234,7 @@ final class PushClientTest {
     }
 
     @Test
-    void aSlowPathDelaysNoOtherSubscriptionOfItsHost() throws Exception {
+    void slowSubscriptionDoesNotDelayOthersOnSameHost() throws Exception {
         var over = new CountDownLatch(1);
         try (var endpoint = new RawEndpoint((request, out) -> {
             if (request.startsWith("POST /slow")) {

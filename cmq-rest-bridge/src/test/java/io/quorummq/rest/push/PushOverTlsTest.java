@@ -32,7 +32,7 @@ final class PushOverTlsTest {
     Path directory;
 
     @Test
-    void endpointGetsMessagesOnlyWithACertificateThatIsTrustedAndItsOwn() throws Exception {
+    void endpointNeedsTrustedCertificateThatMatchesItsHost() throws Exception {
         var keyStore = keyStore();
         var answer = "HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n".getBytes(ISO_8859_1);
         try (var endpoint = new RawEndpoint(

@@ -30,7 +30,7 @@ final class PushProxyTest {
     PushProxyTest() throws IOException {}
 
     @Test
-    void theProxyIsGivenTheCheckedAddressAndTheEndpointItsName() throws Exception {
+    void proxyReceivesCheckedAddressAndEndpointReceivesHostName() throws Exception {
         try (var client = client("me:p%40ss@" + proxy.authority(), "127.0.0.1", "10.0.0.0/8")) {
             assertThat(post(client)).isEqualTo(204);
         }
@@ -47,7 +47,7 @@ final class PushProxyTest {
 
     @ParameterizedTest
     @CsvSource({"''", "127.0.0.1"})
-    void aForbiddenAddressIsReachedNeitherThroughTheProxyNorByBypassingIt(String bypassed) {
+    void forbiddenAddressIsRejectedWithAndWithoutProxyBypass(String bypassed) {
         try (var client = client(proxy.authority(), "", bypassed)) {
             assertThatThrownBy(() -> post(client)).hasCauseInstanceOf(EndpointGuard.ForbiddenAddressException.class);
         }
@@ -57,7 +57,7 @@ final class PushProxyTest {
     }
 
     @Test
-    void bypassedNetworksAreConnectedToDirectly() {
+    void bypassedNetworksAreReachedDirectly() {
         try (var client = client(proxy.authority(), "127.0.0.1", "127.0.0.0/8")) {
             assertThat(post(client)).isEqualTo(204);
         }
@@ -67,7 +67,7 @@ final class PushProxyTest {
 
     @ParameterizedTest
     @CsvSource({"HTTP/1.1 407 Login, was rejected with status 407", "LONG, no valid response to CONNECT"})
-    void aFailedTunnelIsReportedAndNotReplacedByADirectConnection(String line, String reason) throws Exception {
+    void failedTunnelIsReportedWithoutFallbackToDirectConnection(String line, String reason) throws Exception {
         try (var rejecting =
                         new RawEndpoint(RawEndpoint.always(line.replace("LONG", "x".repeat(20_000)) + "\r\n\r\n"));
                 var client = client("me:s3cret@my_proxy:" + rejecting.uri("/").getPort(), "127.0.0.1", "")) {

@@ -21,7 +21,7 @@ final class PushRequestTest {
     private static final Instant NOW = Instant.ofEpochSecond(1_800_000_000);
 
     @Test
-    void jsonIsTheBodyInCmqsEnvelope() {
+    void jsonFormatWrapsBodyInCmqEnvelope() {
         var request = request(ContentFormat.JSON, message("say \"hi\"", false, "red", "蓝"));
 
         assertThat(request.contentType()).isEqualTo("text/plain");
@@ -33,7 +33,7 @@ final class PushRequestTest {
     }
 
     @Test
-    void simplifiedIsTheBodyAlone() {
+    void simplifiedFormatSendsOnlyBody() {
         var request = request(ContentFormat.SIMPLIFIED, message("你好", false));
 
         assertThat(text(request)).isEqualTo("你好");
@@ -43,7 +43,7 @@ final class PushRequestTest {
     }
 
     @Test
-    void theBinaryCloudEventHasItsAttributesInHeaders() {
+    void binaryCloudEventHasAttributesInHeaders() {
         var request = request(ContentFormat.CLOUDEVENTS_BINARY, message("{\"a\":1}", false, "red", "50 %"));
 
         assertThat(request.contentType()).isEqualTo("application/json");
@@ -69,7 +69,7 @@ final class PushRequestTest {
             12           | text/plain; charset=UTF-8 | "data":"12"
             hi           | text/plain; charset=UTF-8 | "data":"hi"
             """)
-    void theStructuredCloudEventHasADocumentAsDataAndAllElseAsText(String body, String type, String data) {
+    void structuredCloudEventEmbedsJsonDocumentsAndQuotesOtherText(String body, String type, String data) {
         var request = request(ContentFormat.CLOUDEVENTS_STRUCTURED, message(body, false));
 
         assertThat(request.contentType()).isEqualTo("application/cloudevents+json; charset=UTF-8");
@@ -82,7 +82,7 @@ final class PushRequestTest {
     }
 
     @Test
-    void bytesThatAreNoTextAreBase64InJson() {
+    void binaryBodyIsBase64EncodedInJson() {
         assertThat(text(request(ContentFormat.CLOUDEVENTS_STRUCTURED, message("//4=", true))))
                 .endsWith("\"datacontenttype\":\"application/octet-stream\",\"data_base64\":\"//4=\"}");
         assertThat(text(request(ContentFormat.JSON, message("//4=", true))))
@@ -90,7 +90,7 @@ final class PushRequestTest {
     }
 
     @Test
-    void halfACharacterOfAJmsTextIsSentAsAQuestionMark() {
+    void unpairedSurrogateIsSentAsQuestionMark() {
         for (var format : ContentFormat.values()) {
             assertThat(text(request(format, message("a\ud83d", false)))).contains("a?");
         }
@@ -102,7 +102,7 @@ final class PushRequestTest {
      */
     @ParameterizedTest
     @CsvSource({"my-key", "whsec_bXkta2V5"})
-    void theSignatureIsThatOfStandardWebhooks(String key) {
+    void signatureFollowsStandardWebhooks(String key) {
         var target = target(RetryPolicy.BACKOFF_RETRY, ContentFormat.SIMPLIFIED, Optional.of(key));
 
         var request = PushRequest.of(message("hello", false), subscription(target), target, "AKIDowner", NOW);

@@ -45,7 +45,7 @@ final class WindowTest {
     }
 
     @Test
-    void oneMessageIsOnItsWayAtFirstAndWithEachThatIsTakenOneMoreUpToThirtyTwo() {
+    void concurrencyGrowsFromOneTo32WithEachAcceptedMessage() {
         var answers = new ArrayList<CompletableFuture<PushResponse>>();
         var queue = open(RetryPolicy.BACKOFF_RETRY, message -> held(answers));
         queue.publish(LongStream.rangeClosed(1, 100).toArray());
@@ -59,7 +59,7 @@ final class WindowTest {
     }
 
     @Test
-    void anEndpointGetsTheNextMessageWhileAnOutcomeIsStoredButNotTooMany() {
+    void postingContinuesUpToLeaseLimitWhileOutcomesAreStored() {
         var queue = open(RetryPolicy.BACKOFF_RETRY, message -> status(200));
         queue.stored = new CompletableFuture<>();
         queue.publish(LongStream.rangeClosed(1, 100).toArray());
@@ -71,7 +71,7 @@ final class WindowTest {
     }
 
     @Test
-    void bodiesThatAreOnTheirWayHaveABoundWhoeverTheyAreFor() {
+    void bodyMemoryLimitIsSharedByAllSubscriptions() {
         memory = new BodyMemory(300); // Room for three bodies.
         var answers = new ArrayList<CompletableFuture<PushResponse>>();
         var queues = List.of(
@@ -88,7 +88,7 @@ final class WindowTest {
     }
 
     @Test
-    void aMessageIsTriedAgainAfterOneTwoFourAndSoOnUpTo512SecondsForADay() {
+    void exponentialRetryDoublesDelayUpTo512SecondsForOneDay() {
         var queue = open(RetryPolicy.EXPONENTIAL_DECAY_RETRY, message -> status(500));
         queue.publish(1);
 
@@ -110,7 +110,7 @@ final class WindowTest {
     }
 
     @Test
-    void backoffTriesThreeTimesMoreAfterTenToTwentySeconds() {
+    void backoffRetriesThreeTimesAfterTenToTwentySeconds() {
         var queue = open(
                 RetryPolicy.BACKOFF_RETRY, message -> CompletableFuture.failedFuture(new IllegalStateException("off")));
         queue.publish(1);
@@ -126,7 +126,7 @@ final class WindowTest {
     }
 
     @Test
-    void aMessageThatIsNeverTakenStopsNoOther() {
+    void undeliverableMessageDoesNotBlockOthers() {
         var queue = open(
                 RetryPolicy.EXPONENTIAL_DECAY_RETRY,
                 message -> status(message.id().value() == 1 ? 400 : 200));
@@ -142,7 +142,7 @@ final class WindowTest {
     }
 
     @Test
-    void aDeadEndpointGetsOneMessageAtATimeWhileTheOthersWaitUncounted() {
+    void failingEndpointIsProbedWhileOtherMessagesKeepTheirAttempts() {
         var answers = new ArrayList<CompletableFuture<PushResponse>>();
         var alive = new HashSet<Boolean>();
         var queue = open(RetryPolicy.EXPONENTIAL_DECAY_RETRY, message -> alive.isEmpty() ? held(answers) : status(200));
@@ -172,7 +172,7 @@ final class WindowTest {
     }
 
     @Test
-    void whatComesWhileTheEndpointFailsGoesBackUncounted() {
+    void messagesFetchedWhileEndpointFailsAreReleasedWithoutAttempt() {
         var answers = new ArrayList<CompletableFuture<PushResponse>>();
         var queue =
                 open(RetryPolicy.EXPONENTIAL_DECAY_RETRY, message -> posted.size() <= 8 ? status(200) : held(answers));
@@ -187,7 +187,7 @@ final class WindowTest {
     }
 
     @Test
-    void theAnswerIsWaitedForOnlyAsLongAsItsOutcomeCanBeStored() {
+    void responseTimeoutLeavesTimeToStoreOutcomeWithinLease() {
         var queue = open(RetryPolicy.BACKOFF_RETRY, message -> status(200));
         queue.leaseFor(Duration.ofSeconds(9));
 
@@ -197,7 +197,7 @@ final class WindowTest {
     }
 
     @Test
-    void aMessageWhoseLeaseIsNearlyOverIsNotPostedAndDoesNotCount() {
+    void messageWithNearlyExpiredLeaseIsReleasedWithoutAttempt() {
         var queue = open(RetryPolicy.BACKOFF_RETRY, message -> status(200));
         queue.leaseFor(Duration.ofSeconds(2));
 
@@ -209,7 +209,7 @@ final class WindowTest {
     }
 
     @Test
-    void retryAfterPausesTheSubscriptionAndCostsNoAttempt() {
+    void retryAfterPausesSubscriptionWithoutCountingAttempt() {
         var queue = open(
                 RetryPolicy.BACKOFF_RETRY,
                 message -> posted.size() <= 6 ? CompletableFuture.completedFuture(throttled(30)) : status(200));
@@ -232,7 +232,7 @@ final class WindowTest {
     }
 
     @Test
-    void requestsInFlightDoNotShortenAPause() {
+    void inFlightRequestsDoNotShortenPause() {
         var answers = new CopyOnWriteArrayList<CompletableFuture<PushResponse>>();
         var queue = open(RetryPolicy.BACKOFF_RETRY, message -> posted.size() <= 4 ? status(200) : held(answers));
         queue.publish(LongStream.rangeClosed(1, 8).toArray());
@@ -250,7 +250,7 @@ final class WindowTest {
     }
 
     @Test
-    void aLongPauseIsReportedAndEndsWhenTheEndpointChanges() {
+    void longPauseIsReportedAndEndsWhenEndpointChanges() {
         var queue = open(
                 RetryPolicy.BACKOFF_RETRY,
                 message -> posted.size() == 1 ? CompletableFuture.completedFuture(throttled(3600)) : status(200));
@@ -269,7 +269,7 @@ final class WindowTest {
     }
 
     @Test
-    void aPausedSubscriptionThatEndsIsForgotten() {
+    void deletingPausedSubscriptionClearsGaugeAndTimer() {
         var queue = open(RetryPolicy.BACKOFF_RETRY, message -> CompletableFuture.completedFuture(throttled(3600)));
         queue.publish(1);
 
@@ -280,7 +280,7 @@ final class WindowTest {
     }
 
     @Test
-    void theTimerRestsWhileAFailingEndpointIsProbed() {
+    void timerIsIdleWhileProbeIsInFlight() {
         var answers = new CopyOnWriteArrayList<CompletableFuture<PushResponse>>();
         var queue = open(RetryPolicy.BACKOFF_RETRY, message -> posted.size() <= 5 ? status(500) : held(answers));
         queue.publish(1, 2, 3, 4, 5, 6);
@@ -295,7 +295,7 @@ final class WindowTest {
     }
 
     @Test
-    void goneIsRetriedLikeAnyOtherFailure() {
+    void status410IsRetriedLikeAnyOtherFailure() {
         var queue = open(RetryPolicy.EXPONENTIAL_DECAY_RETRY, message -> status(posted.size() == 1 ? 410 : 200));
         queue.publish(1);
 
@@ -306,7 +306,7 @@ final class WindowTest {
     }
 
     @Test
-    void itEndsWithItsQueue() {
+    void stopsWhenQueueIsClosed() {
         var queue = open(RetryPolicy.BACKOFF_RETRY, message -> status(200));
 
         queue.end();

@@ -23,7 +23,7 @@ final class CheckedRequestTest {
             + "00000007" + "6d7367426f6479" + "00000007" + "6772c3bcc39f65"; // msgBody, grüße
 
     @Test
-    void aForwardedRequestHasTheSameBytesInEveryRelease() {
+    void encodingIsStableAcrossReleases() {
         var parameters = new LinkedHashMap<String, String>();
         parameters.put("Signature", "AAAA");
         parameters.put("SecretId", "AKIDx");
@@ -41,7 +41,7 @@ final class CheckedRequestTest {
     @ParameterizedTest
     @CsvSource({"tenant, acme, 2", "tenant, '', 1", "transaction, 1, 2", "transaction, True, 2", "transaction, FALSE, 1"
     })
-    void whatTheFirstReleaseWouldPassOverHasAVersionThatItRefuses(String name, String value, byte version) {
+    void parametersUnknownToFirstReleaseUseVersionThatItRejects(String name, String value, byte version) {
         var request = new CheckedRequest(1, 0, "SendMessage", Map.of(name, value), "host");
 
         assertThat(request.encode()).startsWith(version);

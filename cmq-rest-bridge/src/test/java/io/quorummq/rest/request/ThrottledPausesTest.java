@@ -13,7 +13,7 @@ final class ThrottledPausesTest {
     private final ThrottledPauses pauses = new ThrottledPauses(() -> now);
 
     @Test
-    void theRefusalsOfACrowdLeaveOneAfterTheOtherAndDelayNobodyElse() {
+    void rejectionsOfOneAccountAreStaggeredWithoutDelayingOthers() {
         var crowd = millis("loud", 1000);
 
         assertThat(crowd).startsWith(100L, 110L, 120L).endsWith(2000L, 2000L).isSorted();
@@ -21,7 +21,7 @@ final class ThrottledPausesTest {
     }
 
     @Test
-    void theLineStaysWhileAnybodyIsInItAndIsShortAgainAfterwards() {
+    void pauseStaysLongWhileRejectionsArePendingAndThenResets() {
         millis("loud", 50);
 
         now += Duration.ofMillis(100).toNanos();

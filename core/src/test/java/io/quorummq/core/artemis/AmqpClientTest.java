@@ -59,7 +59,7 @@ class AmqpClientTest {
     }
 
     @Test
-    void acceptedMessageWithoutAHeaderSurvivesARestart() throws Exception {
+    void acceptedMessageWithoutHeaderSurvivesRestart() throws Exception {
         engine.create("governed", QueueAttributes.DEFAULT);
         for (var address : List.of("new-address", "governed")) {
             assertThat(client.send(address, Message.create("kept")).isAccepted())
@@ -84,7 +84,7 @@ class AmqpClientTest {
     }
 
     @Test
-    void anonymousSenderToANewAddressLosesNothing() throws Exception {
+    void anonymousSendToNewAddressIsNotLost() throws Exception {
         try (var sender = client.connection().openAnonymousSender()) {
             var tracker = sender.send(Message.create("somewhere").to("never-seen-before"));
             assertThat(tracker.settlementFuture().get(10, TimeUnit.SECONDS).remoteState())
@@ -98,7 +98,7 @@ class AmqpClientTest {
     }
 
     @Test
-    void asSentAddressesKeepWhatIsDurableOnly() throws Exception {
+    void asSentAddressesPersistOnlyDurableMessages() throws Exception {
         for (var address : List.of("as-sent", "fleeting.one")) {
             assertThat(client.send(address, Message.create("from memory")).isAccepted())
                     .isTrue();
@@ -121,7 +121,7 @@ class AmqpClientTest {
     }
 
     @Test
-    void whatBreaksARuleIsRejected() throws Exception {
+    void rejectsMessageThatViolatesQueueLimit() throws Exception {
         engine.create("small", Attributes.maxMessageBytes(1024));
         engine.create("short", Attributes.maxMessages(1));
         client.send("short", Message.create("first"));
@@ -132,7 +132,7 @@ class AmqpClientTest {
     }
 
     @Test
-    void tooManyDelayedMessagesAreRefused() throws Exception {
+    void rejectsDelayedMessagesAboveLimit() throws Exception {
         engine.create("delays", QueueAttributes.DEFAULT);
         for (int i = 0; i < 3; i++) {
             assertThat(client.send("delays", delayed()).isAccepted()).isTrue();
@@ -155,7 +155,7 @@ class AmqpClientTest {
     }
 
     @Test
-    void bodiesOfSeveralSectionsAndOfOtherTypesAreWholeOverCmq() throws Exception {
+    void multiSectionAndTypedBodiesAreReceivedIntactOverCmq() throws Exception {
         engine.create("bodies", QueueAttributes.DEFAULT);
         var parts = Message.<byte[]>create().toAdvancedMessage();
         parts.addBodySection(new Data("ein ".getBytes(StandardCharsets.UTF_8)));
@@ -182,7 +182,7 @@ class AmqpClientTest {
     }
 
     @Test
-    void headerOfAReceivedMessageCountsEarlierDeliveries() throws Exception {
+    void deliveryCountHeaderIncludesEarlierDeliveries() throws Exception {
         var queue = engine.create("counted", Attributes.visibility(Duration.ofSeconds(1)));
         engine.sendTo("counted", "again", Duration.ZERO);
         assertThat(now(engine.broker().receive(queue, 1, Duration.ZERO)))

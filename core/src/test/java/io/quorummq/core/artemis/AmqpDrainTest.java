@@ -28,24 +28,24 @@ class AmqpDrainTest {
     private static final int LARGE = 400_000;
 
     @Test
-    void largeMessagesDoNotEndADrain(@TempDir Path home) throws Exception {
+    void largeMessagesDoNotEndDrainEarly(@TempDir Path home) throws Exception {
         assertDrained(TestEngine.in(home), List.of(LARGE, 2, LARGE, LARGE, 3, 4, LARGE), 10);
     }
 
     @Test
-    void moreThanTheConnectionTakesAtOnceDoesNotEndADrain(@TempDir Path home) throws Exception {
+    void connectionBackpressureDoesNotEndDrainEarly(@TempDir Path home) throws Exception {
         assertDrained(
                 TestEngine.in(home), IntStream.range(60_000, 60_060).boxed().toList(), 100);
     }
 
     @Test
-    void pagesDoNotEndADrain(@TempDir Path home) throws Exception {
+    void pagedMessagesDoNotEndDrainEarly(@TempDir Path home) throws Exception {
         var paging = TestEngine.with(home, TestEngine.PAGING + "<max-read-page-bytes>20M</max-read-page-bytes>");
         assertDrained(paging, IntStream.range(50_000, 50_060).boxed().toList(), 100);
     }
 
     @Test
-    void aDrainEndsWhereTheCreditDoes(@TempDir Path home) throws Exception {
+    void drainEndsWhenCreditIsUsedUp(@TempDir Path home) throws Exception {
         try (var engine = TestEngine.in(home);
                 var client = new AmqpClient(engine)) {
             send(client, List.of(LARGE, 1, 2, 3));
@@ -65,7 +65,7 @@ class AmqpDrainTest {
 
     /** Qpid JMS uses a drain to find out that no message is available. */
     @Test
-    void messagesForOthersDoNotKeepADrainFromEnding(@TempDir Path home) throws Exception {
+    void drainEndsWhenNoMessageMatchesSelector(@TempDir Path home) throws Exception {
         try (var engine = TestEngine.in(home);
                 var client = new AmqpClient(engine);
                 var connection = engine.amqp();
@@ -83,7 +83,7 @@ class AmqpDrainTest {
      * offer to this consumer.
      */
     @Test
-    void aQueueThatNeverRunsOutOfMessagesForOthersDoesNotKeepADrainFromEnding(@TempDir Path home) throws Exception {
+    void drainEndsDespiteEndlessNonMatchingMessages(@TempDir Path home) throws Exception {
         try (var engine = TestEngine.in(home);
                 var client = new AmqpClient(engine);
                 var connection = engine.amqp();

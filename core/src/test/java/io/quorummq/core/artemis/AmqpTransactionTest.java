@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 class AmqpTransactionTest {
     @Test
-    void whatASessionLeftUndecidedComesAgain(@TempDir Path home) throws Exception {
+    void messagesOfOpenTransactionAreRedeliveredWhenSessionEnds(@TempDir Path home) throws Exception {
         try (var engine = TestEngine.in(home);
                 var client = new AmqpClient(engine)) {
             client.send("undecided", Message.create("again"));

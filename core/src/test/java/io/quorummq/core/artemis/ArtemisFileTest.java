@@ -37,7 +37,7 @@ final class ArtemisFileTest {
     }
 
     @Test
-    void acceptorsDoWithoutWhatNobodySpeaksHereAndOneWarningSaysSo() throws IOException {
+    void unsupportedProtocolsAreDroppedFromAcceptorsWithOneWarning() throws IOException {
         var configuration = read("HORNETQ,STOMP", "HORNETQ");
 
         assertThat(configuration.warnings())
@@ -51,7 +51,7 @@ final class ArtemisFileTest {
     }
 
     @Test
-    void anyOtherUnknownProtocolStopsTheStart() {
+    void unknownProtocolFailsStartup() {
         assertThatThrownBy(() -> read("protocols=MQTT", "protocols=MQTTS"))
                 .isInstanceOf(ConfigurationException.class)
                 .hasMessageContaining("'mqtt': protocol MQTTS")
@@ -59,12 +59,12 @@ final class ArtemisFileTest {
     }
 
     @Test
-    void anAcceptorThatNamesNoProtocolsStaysOpenForAll() throws IOException {
+    void acceptorWithoutProtocolListServesAllProtocols() throws IOException {
         assertThat(ports(read("protocols=MQTT;", ""))).containsEntry("mqtt", 1883);
     }
 
     @Test
-    void whatIsMissingHasOurDefaults() throws IOException {
+    void missingSettingsUseQuorumMqDefaults() throws IOException {
         var all = read("<max-disk-usage>90</max-disk-usage>", "");
 
         assertThat(all.minDiskFreeBytes()).isEqualTo(256L << 20);
@@ -78,7 +78,7 @@ final class ArtemisFileTest {
 
     /** A node stops participating below QuorumMQ's own free-space threshold, regardless of the file's setting. */
     @Test
-    void aShareOfTheDiskThatTheFileNamesCounts() throws IOException {
+    void configuredMaxDiskUsageIsApplied() throws IOException {
         var all = read("<max-disk-usage>90", "<max-disk-usage>80");
 
         assertThat(all.artemis().getMinDiskFree()).isEqualTo(-1);
@@ -89,7 +89,7 @@ final class ArtemisFileTest {
     }
 
     @Test
-    void aKeyStoreBesideTheFileIsFoundByItsNameAlone() throws IOException {
+    void keyStoreNextToBrokerXmlIsResolvedByFileName() throws IOException {
         Files.createDirectory(home.resolve("etc"));
         var keys = Files.writeString(home.resolve("etc/broker.ks"), "keys");
 
@@ -101,7 +101,7 @@ final class ArtemisFileTest {
     }
 
     @Test
-    void itsAcceptorsMoveAsTheCommandLineAsks() throws IOException {
+    void commandLineOverridesAcceptorHostsAndPorts() throws IOException {
         var configuration = read("tcp://0.0.0.0:1883", "tcp://0.0.0.0:0").artemis();
 
         new AcceptorPlaces(Map.of(
@@ -123,7 +123,7 @@ final class ArtemisFileTest {
     }
 
     @Test
-    void aPortThatNoAcceptorCanHaveIsRefused() throws IOException {
+    void rejectsPortOverrideThatCannotBeApplied() throws IOException {
         var configuration = read("protocols=AMQP;", "protocols=MQTT;").artemis();
 
         assertThatThrownBy(() -> new AcceptorPlaces(Map.of("quorummq.amqp.port", "7")::get).applyTo(configuration))

@@ -177,7 +177,7 @@ class AttemptsTest {
 
     @ParameterizedTest
     @EnumSource
-    void whatKillsItsClientDiesAloneAfterItsAttempts(Place place) throws Exception {
+    void onlyPoisonMessageIsDeadLetteredAfterCrashingItsClients(Place place) throws Exception {
         try (var engine = engine(place)) {
             for (var client : Client.all(place)) {
                 fill(engine, client.queue(), ATTEMPTS, place, "poison");
@@ -205,7 +205,7 @@ class AttemptsTest {
 
     @ParameterizedTest
     @EnumSource
-    void aRestartOfTheNodeCostsNoAttempt(Place place) throws Exception {
+    void nodeRestartDoesNotCountAsAttempt(Place place) throws Exception {
         try (var engine = engine(place)) {
             var connections = new ArrayList<Connection>();
             for (var client : Client.all(place)) {
@@ -232,7 +232,7 @@ class AttemptsTest {
 
     @ParameterizedTest
     @EnumSource
-    void aKilledNodeCostsNoAttemptAndForgetsNone(Place place, @TempDir Path killed) throws Exception {
+    void nodeCrashNeitherAddsNorLosesAttempts(Place place, @TempDir Path killed) throws Exception {
         var clients = List.of(
                 new Client(Protocol.CORE, Session.CLIENT_ACKNOWLEDGE),
                 new Client(Protocol.AMQP, Session.CLIENT_ACKNOWLEDGE));
@@ -265,7 +265,7 @@ class AttemptsTest {
     }
 
     @Test
-    void aClientThatClosesCostsNoAttempt() throws Exception {
+    void closingClientDoesNotCountAsAttempt() throws Exception {
         try (var engine = engine(Place.MEMORY)) {
             for (var client : Client.all(Place.MEMORY)) {
                 fill(engine, client.queue(), 1, Place.MEMORY);
@@ -282,7 +282,7 @@ class AttemptsTest {
 
     @ParameterizedTest
     @EnumSource(names = {"CORE", "AMQP"})
-    void whatWasAcknowledgedInAnOpenTransactionCounts(Protocol protocol) throws Exception {
+    void messagesAcknowledgedInOpenTransactionCountAsAttempted(Protocol protocol) throws Exception {
         var client = new Client(protocol, Session.SESSION_TRANSACTED);
         try (var engine = engine(Place.MEMORY)) {
             fill(engine, client.queue(), ATTEMPTS, Place.MEMORY);
@@ -311,7 +311,7 @@ class AttemptsTest {
 
     @ParameterizedTest
     @EnumSource(names = {"CORE", "AMQP"})
-    void theDelayOfARolledBackMessageHoldsUpNoOther(Protocol protocol) throws Exception {
+    void redeliveryDelayAfterRollbackDoesNotBlockOtherMessages(Protocol protocol) throws Exception {
         try (var engine = TestEngine.with(home, "<redelivery-delay>600000</redelivery-delay>");
                 var clients = new Clients(engine)) {
             for (var name : INNOCENT) {
@@ -334,7 +334,7 @@ class AttemptsTest {
      * specified when it attached.
      */
     @Test
-    void anAmqpReceiverThatOnlyReleasesWhatItLeavesSpendsNoAttempt() throws Exception {
+    void amqpDefaultOutcomeReleasedDoesNotCountAsAttempt() throws Exception {
         try (var engine = engine(Place.MEMORY)) {
             fill(engine, "released", 1, Place.MEMORY);
             var gate = gate(engine, "released");
@@ -356,7 +356,7 @@ class AttemptsTest {
 
     @ParameterizedTest
     @EnumSource(names = {"CORE", "AMQP"})
-    void aMessageThatTheEngineCannotDeliverIsTheOnlyOneToBlame(Protocol protocol) throws Exception {
+    void deliveryErrorCountsAsAttemptOnlyForFailedMessage(Protocol protocol) throws Exception {
         var client = new Client(protocol, Session.CLIENT_ACKNOWLEDGE);
         try (var engine = engine(Place.MEMORY)) {
             fill(engine, client.queue(), ATTEMPTS, Place.MEMORY);

@@ -68,7 +68,7 @@ final class BadDelayTest {
 
     @ParameterizedTest
     @MethodSource("badAnnotations")
-    void amqpRejectsIt(String annotation, Object value) throws Exception {
+    void amqpRejectsInvalidDelay(String annotation, Object value) throws Exception {
         var message = Message.create("refused").annotation(annotation, value);
 
         assertThat(client.send(QUEUE, message).getType()).isEqualTo(DeliveryState.Type.REJECTED);
@@ -78,7 +78,7 @@ final class BadDelayTest {
 
     @ParameterizedTest
     @MethodSource("badTimes")
-    void coreRefusesItNamingValueAndWhatIsAllowed(Object value) throws Exception {
+    void coreRejectsInvalidDelayAndReportsAllowedValues(Object value) throws Exception {
         assertThatThrownBy(() -> clients.send(Protocol.CORE, QUEUE, session -> {
                     var message = session.createTextMessage("refused");
                     message.setObjectProperty(CORE_TIME, value);
@@ -97,7 +97,7 @@ final class BadDelayTest {
 
     @ParameterizedTest
     @MethodSource("jmsProtocols")
-    void jmsRefusesADelayBeyondTheLimit(Protocol protocol) {
+    void jmsRejectsDelayAboveLimit(Protocol protocol) {
         assertThatThrownBy(() -> clients.send(
                         protocol,
                         QUEUE,
@@ -112,7 +112,7 @@ final class BadDelayTest {
 
     @ParameterizedTest
     @MethodSource("jmsProtocols")
-    void aRefusedDelayFailsItsTransaction(Protocol protocol) throws Exception {
+    void rejectedDelayFailsTransaction(Protocol protocol) throws Exception {
         try (var session = clients.session(protocol, Session.SESSION_TRANSACTED);
                 var producer = session.createProducer(session.createQueue(QUEUE))) {
             producer.send(session.createTextMessage("with it"));
@@ -127,7 +127,7 @@ final class BadDelayTest {
     }
 
     @Test
-    void aTimeInThePastIsDueNow() throws Exception {
+    void deliveryTimeInPastIsDueImmediately() throws Exception {
         var past = Message.create("past").annotation("x-opt-delivery-time", System.currentTimeMillis() - 1_000_000L);
         assertThat(client.send(QUEUE, past).isAccepted()).isTrue();
         var negative = Message.create("negative").annotation("x-opt-delivery-time", -5L);
@@ -144,7 +144,7 @@ final class BadDelayTest {
     }
 
     @Test
-    void nobodySendsToABucketReadsItOrDeletesIt() throws Exception {
+    void clientsCannotSendToReadOrDeleteBucket() throws Exception {
         engine.create("later", Attributes.visibility(30));
         engine.sendTo("later", "message", Duration.ofDays(30));
         var bucket = engine.buckets().get(0).getName().toString();

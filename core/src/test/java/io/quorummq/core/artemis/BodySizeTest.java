@@ -38,7 +38,7 @@ final class BodySizeTest {
     }
 
     @Test
-    void aLargeBodyWaitsForJmsAndLetsTheOthersPass() throws Exception {
+    void oversizedBodyIsLeftForJmsAndDoesNotBlockOthers() throws Exception {
         try (var connection = engine.core();
                 var session = connection.createSession()) {
             var large = session.createBytesMessage();
@@ -57,7 +57,7 @@ final class BodySizeTest {
     }
 
     @Test
-    void aBodyThatWouldBecomeTooLargeIsNotInflated() throws Exception {
+    void compressedBodyAboveLimitIsNotInflated() throws Exception {
         try (var connection = engine.core();
                 var session = connection.createSession()) {
             send(session, saysThatItIsLarge(session), session.createTextMessage("next"));
@@ -69,7 +69,7 @@ final class BodySizeTest {
     }
 
     @Test
-    void aQueueWithALimitRefusesItUnread() throws Exception {
+    void queueWithSizeLimitRejectsOversizedBodyWithoutReadingIt() throws Exception {
         engine.create(QUEUE, QueueAttributes.DEFAULT);
         try (var connection = engine.core();
                 var session = connection.createSession()) {

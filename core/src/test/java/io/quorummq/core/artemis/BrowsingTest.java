@@ -21,7 +21,7 @@ final class BrowsingTest {
     Path home;
 
     @Test
-    void aBrowseListsAllByEveryProtocol() throws Exception {
+    void browserListsAllMessagesOverEveryProtocol() throws Exception {
         try (var engine = TestEngine.in(home)) {
             engine.create();
             engine.send(IntStream.range(0, MESSAGES).mapToObj(n -> "body " + n).toArray(String[]::new));

@@ -94,7 +94,8 @@ class ClearTest {
 
     @ParameterizedTest
     @CsvSource({"CORE, false", "CORE, true", "AMQP, false", "AMQP, true"})
-    void whatAConsumerHasReceivedDoesNotComeBackWhenItEnds(Protocol protocol, boolean paging) throws Exception {
+    void clearedInFlightMessagesAreNotRedeliveredWhenConsumerCloses(Protocol protocol, boolean paging)
+            throws Exception {
         try (var engine = engine(paging)) {
             try (var connection = connection(engine, protocol);
                     var session = connection.createSession(true, Session.SESSION_TRANSACTED);
@@ -110,7 +111,7 @@ class ClearTest {
 
     @ParameterizedTest
     @CsvSource({"CORE, false", "CORE, true", "AMQP, false", "AMQP, true"})
-    void whatAConsumerHasReceivedDoesNotComeBackAfterACrash(Protocol protocol, boolean paging) throws Exception {
+    void clearedInFlightMessagesAreNotRedeliveredAfterCrash(Protocol protocol, boolean paging) throws Exception {
         try (var engine = engine(paging);
                 var connection = connection(engine, protocol);
                 var session = connection.createSession(true, Session.SESSION_TRANSACTED);
@@ -128,7 +129,7 @@ class ClearTest {
 
     @ParameterizedTest
     @CsvSource({"CORE, false", "CORE, true", "AMQP, false", "AMQP, true"})
-    void aConsumerMayAcknowledgeWhatWasClearedAndGoesOn(Protocol protocol, boolean paging) throws Exception {
+    void consumerCanAcknowledgeClearedMessagesAndContinue(Protocol protocol, boolean paging) throws Exception {
         try (var engine = engine(paging);
                 var connection = connection(engine, protocol);
                 var session = connection.createSession(true, Session.SESSION_TRANSACTED);
@@ -153,7 +154,7 @@ class ClearTest {
     }
 
     @Test
-    void whatIsCommittedAfterwardsStaysAcrossARestartToo() throws Exception {
+    void messageCommittedAfterClearSurvivesRestart() throws Exception {
         try (var engine = engine(false)) {
             engine.create();
             try (var connection = engine.core();
@@ -172,7 +173,7 @@ class ClearTest {
     }
 
     @Test
-    void whatIsCommittedAfterwardsMayBeRolledBackAndWaitLong() throws Exception {
+    void messageCommittedAfterClearSurvivesLongRedeliveryDelay() throws Exception {
         var clock = new SettableClock();
         try (var engine = TestEngine.with(
                         home, "<redelivery-delay>3600000</redelivery-delay>", EngineSettings.DEFAULT, clock);
@@ -194,7 +195,7 @@ class ClearTest {
     }
 
     @Test
-    void whatIsGivenBackToWaitLongDuringAClearIsCleared() throws Exception {
+    void messageRolledBackWithLongDelayDuringClearIsCleared() throws Exception {
         try (var engine = TestEngine.with(home, "<redelivery-delay>7200000</redelivery-delay>");
                 var connection = engine.core();
                 var session = connection.createSession(true, Session.SESSION_TRANSACTED)) {
@@ -225,7 +226,7 @@ class ClearTest {
 
     @ParameterizedTest
     @CsvSource({"false, false", "false, true", "true, false", "true, true"})
-    void whatAPreparedBranchHasAcknowledgedIsGoneHoweverTheBranchEnds(boolean paging, boolean commit) throws Exception {
+    void messageAcknowledgedInPreparedBranchStaysClearedOnAnyOutcome(boolean paging, boolean commit) throws Exception {
         var xid = new XidImpl("branch".getBytes(StandardCharsets.UTF_8), 1, "global".getBytes(StandardCharsets.UTF_8));
         try (var engine = engine(paging)) {
             engine.create();

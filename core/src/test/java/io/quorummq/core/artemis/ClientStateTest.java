@@ -54,7 +54,7 @@ final class ClientStateTest {
     }
 
     @Test
-    void theLargestWindowOfDuplicateIdsShrinksAndStaysSmallAfterARestart() throws Exception {
+    void largestDuplicateIdWindowShrinksAndStaysSmallAfterRestart() throws Exception {
         sendWithIds("quiet", 0, 5);
         sendWithIds("busy", 0, 1_000);
         var kept = storedIds("busy");
@@ -94,7 +94,7 @@ final class ClientStateTest {
     }
 
     @Test
-    void groupsBeyondTheLimitShareBucketsAndStayWithTheirConsumer() throws Exception {
+    void groupsAboveLimitShareBucketsAndKeepTheirConsumer() throws Exception {
         var groups = 1_000;
         var received = new AtomicInteger();
         Map<String, Set<MessageConsumer>> consumersOfGroups = new ConcurrentHashMap<>();
@@ -136,7 +136,7 @@ final class ClientStateTest {
     }
 
     @Test
-    void namesOfAddressesThatDoNotExistAreForgotten() throws Exception {
+    void namesOfNonexistentAddressesAreEvicted() throws Exception {
         var server = engine.engine().server();
         try (var connection = engine.core();
                 var session = (ActiveMQSession) connection.createSession()) {
@@ -152,7 +152,7 @@ final class ClientStateTest {
     }
 
     @Test
-    void anAmqpLinkDoesNotKeepTheConvertedCopyOfAnUnsettledMessage() throws Exception {
+    void amqpLinkDoesNotRetainConvertedCopyOfUnsettledMessage() throws Exception {
         var body = "x".repeat(200_000);
         try (var core = engine.core();
                 var sending = core.createSession();
@@ -190,7 +190,7 @@ final class ClientStateTest {
     }
 
     @Test
-    void theOldestMqttSessionsWithoutSubscriptionsAreDiscarded() throws Exception {
+    void oldestMqttSessionsWithoutSubscriptionsAreDiscarded() throws Exception {
         connectMqtt("subscriber", packet(0x82, "\0\1" + text("news") + "\1"), 5);
         for (var i = 0; i < 80; i++) {
             connectMqtt("idle-" + i, "", 0);

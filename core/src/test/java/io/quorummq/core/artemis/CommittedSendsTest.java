@@ -66,7 +66,8 @@ class CommittedSendsTest {
         "AMQP, true, 0",
         "AMQP, true, 60000"
     })
-    void aTransactionThatHasSentToItStoresNothing(Protocol protocol, boolean made, long delayMillis) throws Exception {
+    void transactionThatSentToDeletedQueueStoresNothing(Protocol protocol, boolean made, long delayMillis)
+            throws Exception {
         try (var engine = TestEngine.in(home);
                 var clients = new Clients(engine);
                 var session = clients.session(protocol, Session.SESSION_TRANSACTED);
@@ -99,7 +100,7 @@ class CommittedSendsTest {
     }
 
     @Test
-    void aTransactionWhoseDelayedMessageWouldBeClearedStoresNothing() throws Exception {
+    void transactionWithDelayedMessageToClearedQueueStoresNothing() throws Exception {
         try (var engine = TestEngine.in(home);
                 var connection = engine.core();
                 var session = connection.createSession(true, Session.SESSION_TRANSACTED);
@@ -129,7 +130,7 @@ class CommittedSendsTest {
     }
 
     @Test
-    void aBranchThatHasSentToItIsNeitherPreparedNorCommitted() throws Exception {
+    void xaBranchThatSentToDeletedQueueCannotPrepareOrCommit() throws Exception {
         try (var engine = TestEngine.in(home);
                 var connection = engine.xa();
                 var session = connection.createXASession()) {

@@ -49,7 +49,7 @@ final class ConfigurationCheckTest {
     }
 
     @Test
-    void aFileWithoutFaultsHasNone() throws IOException {
+    void validFileHasNoErrors() throws IOException {
         assertThat(faults()).isEmpty();
     }
 
@@ -70,7 +70,7 @@ final class ConfigurationCheckTest {
             <name>0.0.0.0</name>    | <name>a</name><security-enabled>false</security-enabled> | every client must authenticate
             <name>0.0.0.0</name>    | <name>a</name><broker-plugins><broker-plugin class-name="com.example.No"/></broker-plugins> | class com.example.No was not found
             """)
-    void aFaultIsNamedWithItsLineAndWhatIsAllowed(String from, String to, String words) throws IOException {
+    void errorReportsLineAndAllowedValues(String from, String to, String words) throws IOException {
         change(from, to);
 
         assertThat(faults())
@@ -87,7 +87,7 @@ final class ConfigurationCheckTest {
                 "keyStorePath=file:/etc/server.p12",
                 "keyStorePath=server.p12"
             })
-    void aKeyStoreMayBeWhereArtemisFindsIt(String place) throws IOException {
+    void acceptsKeyStoreLocationsThatArtemisSupports(String place) throws IOException {
         Files.createDirectory(home.resolve("etc"));
         Files.createFile(home.resolve("etc/server.p12"));
         change("protocols=MQTT;", "protocols=MQTT;sslEnabled=true;" + place + ";");
@@ -96,7 +96,7 @@ final class ConfigurationCheckTest {
     }
 
     @Test
-    void allFaultsAreNamedInTheOrderOfTheFile() throws IOException {
+    void reportsAllErrorsInFileOrder() throws IOException {
         change("<page-size-bytes>10M", "<page-size-bytes>lots");
         change("<max-disk-usage>90", "<max-disk-usage>900");
         change("protocols=MQTT;", "protocols=MQTT5;");
@@ -119,7 +119,7 @@ final class ConfigurationCheckTest {
             </addresses>         | </addresses><xi:include href="broker.xml" xpointer="x"/> | only include a whole XML file
             </addresses>         | </addresses><xi:include href="broker.xml"/> | circular include
             """)
-    void whatCannotBeReadAtAllIsOneLineToo(String from, String to, String words) {
+    void unparsableFileIsReportedWithLine(String from, String to, String words) {
         change(from, to);
 
         assertThatThrownBy(this::faults)
@@ -129,7 +129,7 @@ final class ConfigurationCheckTest {
     }
 
     @Test
-    void includedFilesCountAndHaveLinesOfTheirOwn() throws IOException {
+    void includedFilesAreAppliedAndReportTheirOwnLines() throws IOException {
         Files.createDirectory(home.resolve("parts"));
         Files.writeString(home.resolve("parts/more.xml"), """
                 \uFEFF<diverts xmlns="urn:activemq:core">
@@ -161,7 +161,7 @@ final class ConfigurationCheckTest {
     }
 
     @Test
-    void aFallbackStandsInForAMissingFile() throws IOException {
+    void includeFallbackReplacesMissingFile() throws IOException {
         change(
                 "</addresses>",
                 "</addresses><xi:include href=\"gone.xml\"><xi:fallback><diverts/></xi:fallback></xi:include>");
@@ -171,7 +171,7 @@ final class ConfigurationCheckTest {
 
     /** The file is read only once, so that an unchecked edit cannot break a later leader. */
     @Test
-    void whatWasReadStaysWhateverTheFileSaysLater() throws IOException {
+    void loadedConfigurationIgnoresLaterFileChanges() throws IOException {
         Files.writeString(file, text);
         var read = BrokerConfiguration.read(file, home);
 
@@ -182,7 +182,7 @@ final class ConfigurationCheckTest {
 
     /** The XML parser splits text at entities and at the end of its buffer. */
     @Test
-    void anAcceptorIsReadToItsEnd() throws IOException {
+    void longAcceptorUrlIsReadCompletely() throws IOException {
         change("protocols=MQTT;", "long=" + "x".repeat(20_000) + "&amp;protocols=MQTT&amp;");
 
         assertThat(faults()).isEmpty();
@@ -193,7 +193,7 @@ final class ConfigurationCheckTest {
     }
 
     @Test
-    void theQueuesOfArtemisOneAreDeclaredToo() throws IOException {
+    void artemis1JmsQueuesAndTopicsAreDeclared() throws IOException {
         change("</core>", "</core><jms xmlns=\"urn:activemq:jms\"><queue name=\"old\"/><topic name=\"news\"/></jms>");
 
         assertThat(faults()).isEmpty();

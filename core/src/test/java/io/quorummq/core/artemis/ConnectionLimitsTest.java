@@ -42,7 +42,7 @@ final class ConnectionLimitsTest {
 
     @ParameterizedTest
     @CsvSource({"CORE", "AMQP"})
-    void aLeakingConnectionIsRejectedAndLeavesRoomForOthers(Protocol protocol) throws Exception {
+    void leakingConnectionIsRejectedWithoutAffectingOthers(Protocol protocol) throws Exception {
         try (var engine = TestEngine.limited(
                 home, "connection-queues-max=2", "connection-sessions-max=3", "connection-links-max=6")) {
             try (var leaking = connect(engine, protocol);
@@ -82,7 +82,7 @@ final class ConnectionLimitsTest {
 
     @ParameterizedTest
     @CsvSource({"CORE", "AMQP"})
-    void theLimitsOfTheBrokerApplyToAllConnectionsTogether(Protocol protocol) throws Exception {
+    void brokerLimitsApplyAcrossAllConnections(Protocol protocol) throws Exception {
         try (var engine = TestEngine.limited(
                         home, "sessions-max=4", "connection-sessions-max=9", "links-max=1", "connection-links-max=9");
                 var first = connect(engine, protocol);
@@ -101,7 +101,7 @@ final class ConnectionLimitsTest {
     }
 
     @Test
-    void everyProtocolIsToldOfTheConnectionLimitAndALostConnectionIsReleased() throws Exception {
+    void connectionLimitIsReportedToAllProtocolsAndLostConnectionIsReleased() throws Exception {
         try (var engine = TestEngine.limited(home, "connections-max=1", "unauthenticated-connections-max=20")) {
             try (var proxy = new TcpProxy(engine.port())) {
                 var lost = new JmsConnectionFactory("amqp://127.0.0.1:" + proxy.port()).createConnection(ID, KEY);
@@ -121,7 +121,7 @@ final class ConnectionLimitsTest {
     }
 
     @Test
-    void stompAndMqttAreToldOfTheLinkLimitAndNoQueueIsLost() throws Exception {
+    void linkLimitIsReportedToStompAndMqttWithoutLosingQueues() throws Exception {
         try (var engine = TestEngine.limited(home, "connection-links-max=1", "connection-sessions-max=2")) {
             engine.create();
             engine.send("kept");
@@ -141,7 +141,7 @@ final class ConnectionLimitsTest {
     }
 
     @Test
-    void aConnectionThatIgnoresItsErrorsIsClosed() throws Exception {
+    void connectionThatIgnoresErrorsIsClosed() throws Exception {
         try (var engine = TestEngine.limited(home, "connection-sessions-max=2");
                 var connection = engine.amqp()) {
             assertThatThrownBy(() -> {
@@ -155,7 +155,7 @@ final class ConnectionLimitsTest {
     }
 
     @Test
-    void socketsThatNeverLogInAreClosedOldestFirstAndLockNobodyOut() throws Exception {
+    void unauthenticatedSocketsAreClosedOldestFirstWithoutBlockingLogins() throws Exception {
         var clock = SettableClock.standing();
         var settings = EngineSettings.of(Map.of("connections-max", "20", "unauthenticated-connections-max", "3"));
         var sockets = new ArrayList<Socket>();

@@ -12,7 +12,7 @@ final class CreationTimesTest {
     Path home;
 
     @Test
-    void aQueueThatJmsMadeIsAsOldAfterARestart() throws Exception {
+    void creationTimeOfJmsQueueSurvivesRestart() throws Exception {
         try (var engine = TestEngine.in(home)) {
             try (var connection = engine.core();
                     var session = connection.createSession();

@@ -60,7 +60,7 @@ class CutTextTest {
 
     @ParameterizedTest
     @CsvSource({"CORE,AMQP", "CORE,CMQ", "CORE,CORE", "AMQP,AMQP", "AMQP,CORE", "AMQP,CMQ"})
-    void textsArriveInOrder(Protocol from, Protocol to) throws Exception {
+    void textsWithUnpairedSurrogatesArriveInOrder(Protocol from, Protocol to) throws Exception {
         var queue = "cut-" + from + "-" + to;
         engine.create(queue, QueueAttributes.DEFAULT);
         for (var text : TEXTS) {
@@ -78,7 +78,7 @@ class CutTextTest {
     }
 
     @Test
-    void alsoWhereTheBodyIsAFile() throws Exception {
+    void unpairedSurrogateIsReplacedInLargeMessage() throws Exception {
         var large = "x".repeat(200_000);
         clients.send(Protocol.CORE, "large", large + "\ud83d");
 
@@ -86,7 +86,7 @@ class CutTextTest {
     }
 
     @Test
-    void alsoInMapsStreamsAndProperties() throws JMSException {
+    void unpairedSurrogatesAreReplacedInMapsStreamsAndProperties() throws JMSException {
         clients.send(Protocol.CORE, "parts", session -> {
             var map = session.createMapMessage();
             map.setString("half", "cut \ud83d");

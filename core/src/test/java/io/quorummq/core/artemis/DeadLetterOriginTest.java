@@ -71,7 +71,7 @@ class DeadLetterOriginTest {
 
     @ParameterizedTest
     @EnumSource
-    void byThePolicyOfItsQueue(Protocol sender) throws Exception {
+    void originIsRecordedForDeadLetterPolicy(Protocol sender) throws Exception {
         var queue = "governed-" + sender;
         engine.create(
                 queue,
@@ -84,7 +84,7 @@ class DeadLetterOriginTest {
 
     @ParameterizedTest
     @EnumSource(names = {"CORE", "AMQP"})
-    void byTheDeliveryAttemptsOfTheConfiguration(Protocol sender) throws Exception {
+    void originIsRecordedForMaxDeliveryAttempts(Protocol sender) throws Exception {
         var queue = "free-" + sender;
         sendAndFail(queue, sender);
 
@@ -92,7 +92,7 @@ class DeadLetterOriginTest {
     }
 
     @Test
-    void byAConsumerThatRejectsIt() throws Exception {
+    void originIsRecordedForConsumerRejection() throws Exception {
         try (var client = new AmqpClient(engine)) {
             client.send("rejecting", org.apache.qpid.protonj2.client.Message.create("unwanted"));
             try (var receiver =

@@ -60,7 +60,7 @@ class DeclaredQueuesTest {
     }
 
     @Test
-    void queueThatIsDeclaredAsMulticastStaysAQueue(@TempDir Path home) throws Exception {
+    void anycastQueueDeclaredAsMulticastStaysAnycast(@TempDir Path home) throws Exception {
         try (var engine = TestEngine.in(home)) {
             engine.create(QueueAttributes.DEFAULT);
             engine.send("0", "1", "2", "3");
@@ -84,7 +84,7 @@ class DeclaredQueuesTest {
     }
 
     @Test
-    void queueThatWasMadeMulticastBecomesAQueueAgain(@TempDir Path home) throws Exception {
+    void multicastQueueDeclaredAsAnycastBecomesAnycast(@TempDir Path home) throws Exception {
         try (var engine = TestEngine.in(home)) {
             engine.restart(declaring("multicast"));
             try (var clients = new Clients(engine);

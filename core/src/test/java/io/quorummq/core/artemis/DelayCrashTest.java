@@ -73,7 +73,7 @@ final class DelayCrashTest {
     }
 
     @Test
-    void whileMessagesWait() throws Exception {
+    void survivesCrashWhileMessagesAreDelayed() throws Exception {
         try (var engine = newEngine("");
                 var clients = new Clients(engine);
                 var session = clients.session(Clients.Protocol.CORE, Session.SESSION_TRANSACTED);
@@ -97,7 +97,7 @@ final class DelayCrashTest {
 
     @ParameterizedTest
     @EnumSource(Point.class)
-    void whileMessagesGoToTheirQueue(Point point) {
+    void survivesCrashWhileMessagesMoveToTheirQueue(Point point) {
         try (var engine = newEngine("")) {
             engine.sendTo(ORDERS, "a", Duration.ofMinutes(10));
             engine.sendTo(ORDERS, "b", Duration.ofMinutes(10));
@@ -117,7 +117,7 @@ final class DelayCrashTest {
 
     @ParameterizedTest
     @EnumSource(Point.class)
-    void whileMessagesGoToFinerBucketsAndLateOnesToTheirPagedQueue(Point point) {
+    void survivesCrashWhileMessagesMoveToFinerBucketsAndPagedQueue(Point point) {
         try (var engine = newEngine(TestEngine.PAGING)) {
             engine.sendTo(ORDERS, "a", DAY);
             engine.sendTo(OTHER, "b", DAY.plusMinutes(5));
@@ -137,7 +137,7 @@ final class DelayCrashTest {
 
     @ParameterizedTest
     @EnumSource(Point.class)
-    void whileTheMessagesOfAClearedQueueAreSwept(Point point) {
+    void survivesCrashWhileMessagesOfPurgedQueueAreDeleted(Point point) {
         try (var engine = newEngine("")) {
             engine.sendTo(OTHER, "cleared", Duration.ofMinutes(10));
             engine.sendTo(ORDERS, "kept", Duration.ofMinutes(10));
@@ -154,7 +154,7 @@ final class DelayCrashTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void whileABucketIsMade(boolean made) {
+    void survivesCrashWhileBucketIsCreated(boolean made) {
         try (var engine = newEngine("")) {
             var crash = new Crash(engine);
             engine.engine().server().registerBrokerPlugin(new ActiveMQServerQueuePlugin() {

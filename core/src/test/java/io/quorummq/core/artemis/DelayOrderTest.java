@@ -71,7 +71,7 @@ final class DelayOrderTest {
 
     @ParameterizedTest
     @EnumSource(Meanwhile.class)
-    void itsPlaceIsBetweenWhatWaitedAndWhatCameLater(Meanwhile meanwhile) throws Exception {
+    void dueMessageIsPlacedBetweenEarlierAndLaterMessages(Meanwhile meanwhile) throws Exception {
         try (var engine = engine()) {
             engine.sendTo(ORDERS, "soon", SOON);
             engine.sendTo(ORDERS, "later", LATER);
@@ -88,7 +88,7 @@ final class DelayOrderTest {
     }
 
     @Test
-    void whatFellDueWhileNoNodeServedIsBehindAllThatWaited() {
+    void messagesDueDuringOutageArePlacedBehindBacklog() {
         try (var engine = engine()) {
             engine.sendTo(ORDERS, "second", SOON.plusSeconds(2));
             engine.sendTo(ORDERS, "first", SOON);
@@ -131,7 +131,7 @@ final class DelayOrderTest {
     @EnumSource(
             value = Protocol.class,
             names = {"CORE", "AMQP"})
-    void aDelayedMessageOfATransactionMovesNoOther(Protocol protocol) throws Exception {
+    void delayedMessageInTransactionDoesNotReorderOthers(Protocol protocol) throws Exception {
         try (var engine = engine();
                 var clients = new Clients(engine)) {
             try (var session = clients.session(protocol, Session.SESSION_TRANSACTED);
@@ -155,7 +155,7 @@ final class DelayOrderTest {
     }
 
     @Test
-    void whatIsCommittedAfterItsTimeHasItsPlaceAtOnce() throws Exception {
+    void messageCommittedAfterDueTimeIsEnqueuedImmediately() throws Exception {
         try (var engine = engine()) {
             engine.send("0");
             try (var clients = new Clients(engine);
@@ -174,7 +174,7 @@ final class DelayOrderTest {
     }
 
     @Test
-    void aHigherPriorityStillComesFirst() throws Exception {
+    void higherPriorityIsStillDeliveredFirst() throws Exception {
         try (var engine = engine();
                 var clients = new Clients(engine)) {
             sendUrgent(clients, "urgent", SOON);
@@ -195,7 +195,7 @@ final class DelayOrderTest {
 
     @ParameterizedTest
     @EnumSource(Meanwhile.class)
-    void aBacklogOnPagesComesBeforeIt(Meanwhile meanwhile) throws Exception {
+    void pagedBacklogIsDeliveredBeforeDueMessage(Meanwhile meanwhile) throws Exception {
         try (var engine = engine()) {
             engine.sendTo(ORDERS, "delayed", SOON);
             engine.sendTo(ORDERS, "delayed, too", SOON);
@@ -212,7 +212,7 @@ final class DelayOrderTest {
     }
 
     @Test
-    void aMessageWhoseLeaseHasEndedHasItsOldPlace() {
+    void messageKeepsItsPositionAfterLeaseExpires() {
         try (var engine = engine()) {
             engine.sendTo(ORDERS, "delayed", SOON);
             engine.send("0", "1", "2");

@@ -68,7 +68,7 @@ final class DelayTest {
 
     @ParameterizedTest
     @EnumSource(Protocol.class)
-    void aMessageOfAnyProtocolComesWhenItIsDueAndNotBefore(Protocol protocol) throws Exception {
+    void messageOfAnyProtocolIsDeliveredWhenDueAndNotBefore(Protocol protocol) throws Exception {
         try (var engine = engine();
                 var clients = new Clients(engine)) {
             send(engine, clients, protocol, "soon", Duration.ofMinutes(10));
@@ -90,7 +90,7 @@ final class DelayTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", TestEngine.PAGING})
-    void relativeDelayOfAnAmqpSenderDoesNotStartAgainAfterARestart(String addressSettings) throws Exception {
+    void relativeAmqpDelayIsNotResetByRestart(String addressSettings) throws Exception {
         try (var engine = engine(addressSettings, EngineSettings.DEFAULT)) {
             var half = Duration.ofSeconds(50);
             try (var client = new AmqpClient(engine)) {
@@ -110,7 +110,7 @@ final class DelayTest {
     }
 
     @Test
-    void manyComeInTheOrderOfTheirTimeOverARestart() {
+    void messagesAreDeliveredInDueOrderAcrossRestart() {
         try (var engine = engine()) {
             var expected = IntStream.range(0, 120)
                     .mapToObj(i -> new NewMessage("m" + i, Duration.ofMinutes(30 + (i * 7919L) % 1500)))
@@ -140,7 +140,7 @@ final class DelayTest {
     }
 
     @Test
-    void whatIsDueInEveryMinuteKeepsNothingFromBeingCounted() {
+    void allBucketsAreCountedWhileMessagesAreDueEveryMinute() {
         try (var engine = engine()) {
             for (var seconds = 150; seconds < 600; seconds += 30) {
                 engine.sendTo(ORDERS, "in minutes", Duration.ofSeconds(seconds));
@@ -156,7 +156,7 @@ final class DelayTest {
     }
 
     @Test
-    void moreThanFitsIntoMemoryComesInOrder() {
+    void backlogLargerThanMemoryIsDeliveredInOrder() {
         var standing = SettableClock.standing();
         var small = settings(EngineSettings.DEFAULT.delayedMessagesMax(), 1 << 20);
         try (var engine = TestEngine.with(home, "", small, standing)) {
@@ -187,7 +187,7 @@ final class DelayTest {
     }
 
     @Test
-    void aTransactionCountsTheDelayFromTheSend() throws Exception {
+    void delayOfTransactedMessageStartsAtSend() throws Exception {
         try (var engine = engine();
                 var clients = new Clients(engine)) {
             for (var protocol : List.of(Protocol.CORE, Protocol.AMQP)) {
@@ -211,7 +211,7 @@ final class DelayTest {
     }
 
     @Test
-    void clearingTakesAlongWhatIsDelayedAndNothingThatIsSentLater() {
+    void purgeDeletesDelayedMessagesButNotLaterOnes() {
         try (var engine = engine()) {
             engine.sendTo(ORDERS, "cleared", Duration.ofMinutes(30));
             engine.sendTo(ORDERS, "cleared, too", DAY.multipliedBy(30));
@@ -230,7 +230,7 @@ final class DelayTest {
     }
 
     @Test
-    void aQueueOfTheSameNameGetsNothingOfADeletedOne() {
+    void recreatedQueueDoesNotReceiveMessagesOfDeletedQueue() {
         try (var engine = engine()) {
             engine.sendTo(ORDERS, "for the deleted queue", Duration.ofMinutes(30));
             TestEngine.now(engine.broker().delete(engine.orders()));
@@ -245,7 +245,7 @@ final class DelayTest {
     }
 
     @Test
-    void oneMessageCanBeDeletedByItsId() throws Exception {
+    void delayedMessageCanBeDeletedById() throws Exception {
         try (var engine = engine()) {
             engine.sendTo(ORDERS, "stays", Duration.ofMinutes(30));
             var soon = engine.sendTo(ORDERS, "deleted", Duration.ofSeconds(60));
@@ -265,7 +265,7 @@ final class DelayTest {
     }
 
     @Test
-    void aMessageKeepsTheIdAndTheTimeThatItsSenderKnows() {
+    void delayedMessageKeepsItsIdAndEnqueueTime() {
         try (var engine = engine()) {
             var sent = engine.sendTo(ORDERS, "far", DAY.multipliedBy(2));
             var once = TestEngine.now(engine.broker()
@@ -297,7 +297,7 @@ final class DelayTest {
     @EnumSource(
             value = Protocol.class,
             names = {"CORE", "AMQP"})
-    void aLargeBodyIsWholeAfterMonths(Protocol protocol) throws Exception {
+    void largeBodyIsIntactAfterDelayOfMonths(Protocol protocol) throws Exception {
         try (var engine = engine();
                 var clients = new Clients(engine)) {
             var body = "0123456789".repeat(60_000);
@@ -314,7 +314,7 @@ final class DelayTest {
     }
 
     @Test
-    void everySubscriberOfATopicGetsTheMessageWhenItIsDue() throws Exception {
+    void everyTopicSubscriberReceivesMessageWhenDue() throws Exception {
         try (var engine = engine();
                 var connection = engine.core("subscriber");
                 var session = connection.createSession(false, Session.AUTO_ACKNOWLEDGE)) {
@@ -335,7 +335,7 @@ final class DelayTest {
     }
 
     @Test
-    void aRedeliveryDelayOfHoursKeepsTheCountOverARestart() throws Exception {
+    void longRedeliveryDelayKeepsReceiveCountAcrossRestart() throws Exception {
         try (var engine = engine("<redelivery-delay>7200000</redelivery-delay>", EngineSettings.DEFAULT)) {
             engine.sendTo(ORDERS, "given back", Duration.ZERO);
             try (var connection = engine.amqp();
@@ -358,7 +358,7 @@ final class DelayTest {
     }
 
     @Test
-    void tooManyDelayedMessagesAreRefusedWhereverTheyLie() throws Exception {
+    void delayedMessageLimitCountsMemoryAndBuckets() throws Exception {
         try (var engine = engine("", settings(3, EngineSettings.DEFAULT.delayedBytesMax()));
                 var clients = new Clients(engine)) {
             engine.sendTo(ORDERS, "near", Duration.ofSeconds(60));
@@ -377,7 +377,7 @@ final class DelayTest {
     }
 
     @Test
-    void aMessageBehindABacklogWaitsInNoMemory() {
+    void delayedMessageBehindPagedBacklogIsNotHeldInMemory() {
         try (var engine = engine(TestEngine.PAGING, EngineSettings.DEFAULT)) {
             engine.send("backlog");
             engine.sendTo(ORDERS, "in a minute", Duration.ofMinutes(1));
@@ -391,7 +391,7 @@ final class DelayTest {
 
     /** Simulates the state that a version without buckets leaves behind. */
     @Test
-    void whatIsLoadedIntoMemoryAndDueMuchLaterGoesToBuckets() {
+    void loadedMessagesDueMuchLaterAreMovedToBuckets() {
         clock.advance(DAY);
         try (var engine = engine()) {
             var expected = new ArrayList<String>();

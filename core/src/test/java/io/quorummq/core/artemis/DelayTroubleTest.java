@@ -58,7 +58,7 @@ final class DelayTroubleTest {
     }
 
     @Test
-    void clearingOneQueueLosesNothingOfAnotherThatMovedTogetherWithIt() {
+    void purgingOneQueueKeepsMessagesMovedWithItForAnother() {
         try (var engine = engine("")) {
             engine.sendTo(OTHER, "cleared", DAY);
             engine.sendTo(ORDERS, "kept", DAY.plusMinutes(7));
@@ -78,7 +78,7 @@ final class DelayTroubleTest {
     }
 
     @Test
-    void aFullQueueKeepsNoOtherOneWaitingAndGetsItsMessagesLater() {
+    void fullQueueDoesNotBlockOthersAndReceivesItsMessagesLater() {
         try (var engine = engine(SMALL)) {
             for (var i = 1; i <= 4; i++) {
                 engine.sendTo(OTHER, "late " + i, Duration.ofMinutes(10L * i));
@@ -101,7 +101,7 @@ final class DelayTroubleTest {
     }
 
     @Test
-    void whatWasAcceptedIsNotDroppedWhenItIsDueAndItsQueueDropsWhatComes() {
+    void dueMessageIsNotDroppedByFullQueueWithDropPolicy() {
         try (var engine = engine("")) {
             engine.sendTo(OTHER, "accepted", Duration.ofMinutes(10));
             engine.sendTo(ORDERS, "due with it", Duration.ofMinutes(10));
@@ -126,7 +126,7 @@ final class DelayTroubleTest {
     }
 
     @Test
-    void whatIsDeletedWhileItsQueueIsFullNeverComes() throws Exception {
+    void messageDeletedWhileQueueIsFullIsNeverDelivered() throws Exception {
         try (var engine = engine(SMALL)) {
             var deleted = engine.sendTo(OTHER, "deleted", Duration.ofMinutes(10));
             engine.sendTo(OTHER, "stays", Duration.ofMinutes(10));
@@ -145,7 +145,7 @@ final class DelayTroubleTest {
     }
 
     @Test
-    void whatWasRolledBackLeavesItsBucket() throws Exception {
+    void rolledBackMessageIsRemovedFromBucket() throws Exception {
         try (var engine = engine("");
                 var clients = new Clients(engine);
                 var session = clients.session(Clients.Protocol.CORE, Session.SESSION_TRANSACTED);
@@ -162,7 +162,7 @@ final class DelayTroubleTest {
     }
 
     @Test
-    void aMessageCommittedAfterItsTimeIsSeenThoughTheCommitTakesLong() throws Exception {
+    void messageCommittedAfterDueTimeIsDeliveredDespiteSlowCommit() throws Exception {
         try (var engine = engine("");
                 var clients = new Clients(engine);
                 var session = clients.session(Clients.Protocol.CORE, Session.SESSION_TRANSACTED);
@@ -179,7 +179,7 @@ final class DelayTroubleTest {
     }
 
     @Test
-    void aPreparedTransactionIsCommittedAfterARestartAndItsMessageComes() throws Exception {
+    void preparedMessageIsDeliveredWhenCommittedAfterRestart() throws Exception {
         var xid = new XidImpl("branch".getBytes(StandardCharsets.UTF_8), 1, "global".getBytes(StandardCharsets.UTF_8));
         try (var engine = engine("")) {
             try (var connection = engine.xa();
@@ -207,7 +207,7 @@ final class DelayTroubleTest {
     }
 
     @Test
-    void aBucketWhosePagesAreClosedAcceptsNothing() throws Exception {
+    void bucketWithClosedPagesRejectsMessages() throws Exception {
         try (var engine = engine("")) {
             engine.sendTo(ORDERS, "accepted", Duration.ofMinutes(10));
             for (var bucket : engine.buckets()) {
@@ -224,7 +224,7 @@ final class DelayTroubleTest {
     }
 
     @Test
-    void aMessageGivenBackThatFindsNoBucketWaitsInItsQueue() throws Exception {
+    void releasedMessageWaitsInQueueWhenBucketIsUnavailable() throws Exception {
         try (var engine = engine("<redelivery-delay>7200000</redelivery-delay>")) {
             engine.sendTo(ORDERS, "delayed", Duration.ofHours(2));
             engine.send("given back");

@@ -49,7 +49,7 @@ class DeletionRulesTest {
 
     @ParameterizedTest
     @CsvSource({"DLQ, dead-letter-address", "ExpiryQueue, expiry-address"})
-    void queueThatOthersNeedCannotBeDeleted(String name, String setting) throws Exception {
+    void deadLetterAndExpiryQueuesCannotBeDeleted(String name, String setting) throws Exception {
         var queues = new Queues(() -> Optional.of(engine.broker()), Limits.DEFAULT);
         assertThatThrownBy(() -> TestEngine.now(queues.delete(new QueueName(name))))
                 .isInstanceOf(CompletionException.class)
@@ -79,7 +79,7 @@ class DeletionRulesTest {
     }
 
     @Test
-    void queueThatIsMadeAnewHasNoLimitsOfTheOneBefore() throws Exception {
+    void recreatedQueueDoesNotInheritAttributes() throws Exception {
         engine.create("jobs", QueueAttributes.DEFAULT);
         // This is how the management API deletes a queue.
         engine.engine().server().destroyQueue(SimpleString.of("jobs"));

@@ -38,7 +38,7 @@ class DeliveryModeTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void receiversSeeTheModeThatWasSent(boolean isPaging, @TempDir Path home) throws Exception {
+    void consumersSeeOriginalDeliveryMode(boolean isPaging, @TempDir Path home) throws Exception {
         try (var engine = isPaging ? TestEngine.paging(home) : TestEngine.in(home)) {
             try (var clients = new Clients(engine)) {
                 for (var from : JMS_PROTOCOLS) {
@@ -72,7 +72,7 @@ class DeliveryModeTest {
 
     @ParameterizedTest
     @EnumSource(names = {"CORE", "AMQP"})
-    void selectorsSeeItToo(Protocol protocol, @TempDir Path home) throws Exception {
+    void selectorsMatchOriginalDeliveryMode(Protocol protocol, @TempDir Path home) throws Exception {
         try (var engine = TestEngine.in(home);
                 var clients = new Clients(engine)) {
             for (var from : JMS_PROTOCOLS) {

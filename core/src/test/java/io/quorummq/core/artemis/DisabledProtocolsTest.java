@@ -91,7 +91,7 @@ final class DisabledProtocolsTest {
     }
 
     @Test
-    void webSocketClientsAreRecognizedByTheirSubprotocolOrTheirFirstFrame() {
+    void webSocketClientsAreRecognizedBySubprotocolOrFirstFrame() {
         var http = HttpClient.newHttpClient();
 
         assertThatThrownBy(

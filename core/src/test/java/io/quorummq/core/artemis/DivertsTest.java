@@ -76,7 +76,7 @@ class DivertsTest {
     }
 
     @Test
-    void aCopyIsAMessageOfItsOwnAndNoDeadLetter() throws Exception {
+    void divertedCopyIsIndependentMessageAndNotDeadLetter() throws Exception {
         for (var protocol : Protocol.values()) {
             clients.send(protocol, "orders", protocol.name());
         }
@@ -91,7 +91,7 @@ class DivertsTest {
     }
 
     @Test
-    void whoSendsToAnAddressThatIsDivertedAsAWholeIsToldThatItWorked() throws Exception {
+    void sendToExclusivelyDivertedAddressSucceeds() throws Exception {
         for (var protocol : Protocol.values()) {
             clients.send(protocol, "old", protocol.name());
         }
@@ -103,7 +103,7 @@ class DivertsTest {
     }
 
     @Test
-    void aFilterSaysWhatIsDivertedAndATransformerChangesIt() throws Exception {
+    void divertAppliesFilterAndTransformer() throws Exception {
         for (var region : new String[] {"eu", "us"}) {
             clients.send(Protocol.AMQP, "mixed", session -> {
                 var message = session.createTextMessage(region);
@@ -120,7 +120,7 @@ class DivertsTest {
     }
 
     @Test
-    void wildcardsMeanAllAddressesBelow() throws Exception {
+    void wildcardsMatchNestedAddresses() throws Exception {
         try (var session = clients.session(Protocol.AMQP);
                 var all = session.createConsumer(session.createTopic("news.#"))) {
             clients.send(Protocol.CORE, "shop.hats", "hat");

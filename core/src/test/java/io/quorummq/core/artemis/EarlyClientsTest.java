@@ -29,7 +29,7 @@ final class EarlyClientsTest {
     Path home;
 
     @Test
-    void whoComesEarlyIsServedOnTheSameConnection() throws Exception {
+    void earlyClientIsServedOnSameConnection() throws Exception {
         try (var engine = TestEngine.in(home);
                 var early = new EarlyClients()) {
             var server = engine.engine().server();
@@ -52,7 +52,7 @@ final class EarlyClientsTest {
     }
 
     @Test
-    void whoWaitsForAnEngineThatDoesNotStartIsCutOff() throws Exception {
+    void earlyClientIsDisconnectedWhenEngineDoesNotStart() throws Exception {
         var early = new EarlyClients();
         try (var client = clientOf(early, "amqp")) {
             early.close();

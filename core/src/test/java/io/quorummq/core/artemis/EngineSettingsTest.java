@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class EngineSettingsTest {
     @Test
-    void boundsHoldWithoutBeingSet() {
+    void defaultsApplyWhenNothingIsSet() {
         var settings = EngineSettings.of(Map.of());
 
         assertThat(settings).isEqualTo(EngineSettings.DEFAULT);
@@ -86,14 +86,14 @@ class EngineSettingsTest {
         "delayed-messages-max, 0",
         "leased-message-max, 1"
     })
-    void whatIsNotUnderstoodIsRefusedByName(String key, String value) {
+    void invalidSettingIsRejectedByName(String key, String value) {
         assertThatThrownBy(() -> EngineSettings.of(Map.of(key, value)))
                 .isInstanceOf(ConfigurationException.class)
                 .hasMessageContaining(key);
     }
 
     @Test
-    void tracesHaveTheirKeys() {
+    void traceSettingsAreReadAndValidated() {
         var set = Map.of(
                 "trace-retention-seconds",
                 "60",

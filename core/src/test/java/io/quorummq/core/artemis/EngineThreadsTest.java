@@ -16,14 +16,14 @@ final class EngineThreadsTest {
     Path home;
 
     @Test
-    void theEngineKeepsFewThreadsAwake() {
+    void engineUsesItsOwnThreadPoolByDefault() {
         try (var engine = TestEngine.in(home)) {
             assertThat(engine.engine().server().getThreadPool()).isInstanceOf(FewAwakePool.class);
         }
     }
 
     @Test
-    void withAnOperatorsPluginArtemisKeepsItsOwnPool() {
+    void artemisKeepsItsPoolWhenUserPluginIsConfigured() {
         var configuration = new ConfigurationImpl();
         configuration.registerBrokerPlugin(new LoggingActiveMQServerPlugin());
         var server = new ActiveMQServerImpl(configuration);

@@ -41,7 +41,7 @@ class ExactCountTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void messageWhoseLastLeaseEndedWhileTheEngineWasDownReachesNoConsumer(boolean paging) throws Exception {
+    void messageWhoseLastLeaseExpiredDuringOutageIsNotRedelivered(boolean paging) throws Exception {
         try (var engine = engine(paging)) {
             now(engine.broker().create(DEAD, QueueAttributes.DEFAULT));
             engine.create(visibility(1, new DeadLetterPolicy.ByReceiveCount(DEAD, 1)));
@@ -65,7 +65,7 @@ class ExactCountTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void messageWhoseDeadLetterQueueIsGoneStaysAfterARestart(boolean paging) {
+    void messageStaysAfterRestartWhenDeadLetterQueueIsDeleted(boolean paging) {
         try (var engine = engine(paging)) {
             now(engine.broker().create(DEAD, QueueAttributes.DEFAULT));
             engine.create(visibility(1, new DeadLetterPolicy.ByReceiveCount(DEAD, 1)));
@@ -83,7 +83,7 @@ class ExactCountTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void preparedReceiveThatIsRolledBackAfterARestartCounts(boolean paging) throws Exception {
+    void preparedReceiveRolledBackAfterRestartIsCounted(boolean paging) throws Exception {
         var xid = new XidImpl("branch".getBytes(StandardCharsets.UTF_8), 1, "counted".getBytes(StandardCharsets.UTF_8));
         try (var engine = engine(paging)) {
             engine.create(visibility(1));
@@ -112,7 +112,7 @@ class ExactCountTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void preparedReceiveThatWasTheLastOneLeadsToTheDeadLetterQueueOnce(boolean paging) throws Exception {
+    void rollbackOfLastPreparedReceiveDeadLettersMessageOnce(boolean paging) throws Exception {
         var xid = new XidImpl("branch".getBytes(StandardCharsets.UTF_8), 1, "last".getBytes(StandardCharsets.UTF_8));
         try (var engine = engine(paging)) {
             now(engine.broker().create(DEAD, QueueAttributes.DEFAULT));
@@ -163,7 +163,7 @@ class ExactCountTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void clearingAndDeletingTakeLeasesAlongThatWereNotReadSinceTheStart(boolean delete) throws Exception {
+    void purgeAndDeleteRemoveLeasesOfMessagesNotReadSinceStart(boolean delete) throws Exception {
         try (var engine = engine(true)) {
             engine.create(visibility(600));
             engine.send("a", "b", "c");

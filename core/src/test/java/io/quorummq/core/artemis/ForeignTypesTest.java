@@ -127,7 +127,7 @@ class ForeignTypesTest {
     }
 
     @Test
-    void aPropertyOfEveryTypeArrivesInTheNearestOne() throws Exception {
+    void propertiesAreConvertedToClosestCoreType() throws Exception {
         var sent = text("all").durable(true);
         for (var value : values().entrySet()) {
             sent.property(value.getKey(), value.getValue());
@@ -157,7 +157,7 @@ class ForeignTypesTest {
     }
 
     @Test
-    void anyValueInAnyPlaceHoldsNobodyUp() throws Exception {
+    void anyValueInAnySectionDoesNotBlockDelivery() throws Exception {
         var expected = new ArrayList<String>();
         var values = new ArrayList<Object>(values().values());
         values.add(List.of(1, "two", Map.of("three", ID)));
@@ -183,7 +183,7 @@ class ForeignTypesTest {
     }
 
     @Test
-    void bodiesOfEveryTypeArriveWhole() throws Exception {
+    void bodiesOfEveryTypeArriveIntact() throws Exception {
         var message = org.apache.qpid.protonj2.client.Message.create();
         send("bodies", message.toAdvancedMessage().bodySections(List.of(new AmqpValue<>(values()))));
         send("bodies", org.apache.qpid.protonj2.client.Message.create(List.of(TIME, ID, BYTES, Map.of("a", 1))));
@@ -227,7 +227,7 @@ class ForeignTypesTest {
     }
 
     @Test
-    void cmqShowsValuesThatJsonLacks() throws Exception {
+    void cmqRendersValuesThatJsonLacks() throws Exception {
         for (var body : List.of(
                 new Decimal64(decimal64(1999, -2)),
                 List.of(new Decimal32(decimal32(-5, 0)), UnsignedLong.valueOf(-1L)),
@@ -266,7 +266,7 @@ class ForeignTypesTest {
     }
 
     @Test
-    void aBrokenMessageIsSetAsideAlone() throws Exception {
+    void onlyMalformedMessageIsDeadLettered() throws Exception {
         send("broken", text("before"));
         sendBroken("broken");
         send("broken", text("behind"));
@@ -280,7 +280,7 @@ class ForeignTypesTest {
 
     /** A last-value queue uses Artemis' own queue implementation rather than QuorumMQ's. */
     @Test
-    void aBrokenMessageOfALastValueQueueIsSetAsideToo() throws Exception {
+    void malformedMessageInLastValueQueueIsDeadLettered() throws Exception {
         engine.engine()
                 .server()
                 .createQueue(QueueConfiguration.of("latest")
@@ -297,7 +297,7 @@ class ForeignTypesTest {
     }
 
     @Test
-    void whereThereAreNoDeadLettersABrokenMessageStaysForOthers() throws Exception {
+    void malformedMessageStaysForOtherProtocolsWithoutDeadLetterQueue() throws Exception {
         sendBroken("DLQ");
         send("DLQ", text("behind"));
 

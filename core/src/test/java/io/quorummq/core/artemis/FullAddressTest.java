@@ -26,7 +26,7 @@ final class FullAddressTest {
     Path home;
 
     @Test
-    void aCmqCallerIsRefusedWhereOthersAreHeldBackAndWelcomeWhenThereIsRoom() {
+    void cmqSendIsRejectedByBlockedAddressUntilSpaceIsFree() {
         try (var engine = TestEngine.with(
                 home,
                 "<address-full-policy>BLOCK</address-full-policy><max-size-bytes>" + ADDRESS_BYTES_MAX
@@ -46,7 +46,7 @@ final class FullAddressTest {
     }
 
     @Test
-    void aMessageStaysWhoseDeadLetterQueueWouldDropIt() throws Exception {
+    void messageStaysWhenDeadLetterQueueWouldDropIt() throws Exception {
         try (var engine = TestEngine.with(home, "<max-delivery-attempts>1</max-delivery-attempts>");
                 var clients = new Clients(engine)) {
             var server = engine.engine().server();

@@ -63,7 +63,7 @@ class GateContentionTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void everyMessageIsFinishedOnceAndLeasedToOneAtATime(boolean paging) throws Exception {
+    void everyMessageIsConsumedOnceAndLeasesNeverOverlap(boolean paging) throws Exception {
         var seed = TestSeed.get();
         try (var engine = paging ? TestEngine.paging(home) : TestEngine.in(home)) {
             engine.create(visibility());

@@ -38,7 +38,7 @@ class GateCrashTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void whatWasAnsweredIsOnDisk(boolean paging, @TempDir Path crashed) throws Exception {
+    void confirmedReceivesAndDeletesAreOnDisk(boolean paging, @TempDir Path crashed) throws Exception {
         try (var engine = engine(home, paging)) {
             engine.create(visibility(Duration.ofMinutes(10)));
             engine.send("a", "b");
@@ -57,7 +57,7 @@ class GateCrashTest {
 
     @ParameterizedTest
     @CsvSource({"CORE, 10", "CORE, 300000", "AMQP, 10", "AMQP, 300000"})
-    void countOfAPagedMessageIsOnDiskWhenItsRollBackIsAnswered(
+    void deliveryCountOfPagedMessageIsDurableWhenRollbackIsConfirmed(
             Clients.Protocol protocol, int length, @TempDir Path crashed) throws Exception {
         try (var engine = engine(home, true)) {
             engine.create(Attributes.maxMessageBytes(1 << 20));
@@ -84,7 +84,7 @@ class GateCrashTest {
     }
 
     @Test
-    void preparedAcknowledgementOfAMessageOnceLeasedLeavesNothing() throws Exception {
+    void preparedAcknowledgementOfPreviouslyLeasedMessageRemovesLease() throws Exception {
         var xid = new XidImpl("branch".getBytes(StandardCharsets.UTF_8), 1, "global".getBytes(StandardCharsets.UTF_8));
         try (var engine = engine(home, false)) {
             engine.create(visibility(Duration.ofMillis(10)));
@@ -116,7 +116,7 @@ class GateCrashTest {
     }
 
     @Test
-    void preparedReceiveThatIsRolledBackToWaitLongIsInDeliveryNoMore() throws Exception {
+    void preparedReceiveRolledBackWithLongDelayIsNoLongerInDelivery() throws Exception {
         var xid = new XidImpl("branch".getBytes(StandardCharsets.UTF_8), 1, "global".getBytes(StandardCharsets.UTF_8));
         try (var engine = TestEngine.with(home, "<redelivery-delay>7200000</redelivery-delay>")) {
             engine.create();
@@ -145,7 +145,7 @@ class GateCrashTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void largeMessageOfJmsIsLeasedReadAndDeletedWithItsFile(boolean paging) throws Exception {
+    void largeJmsMessageIsLeasedReadAndDeletedWithItsFile(boolean paging) throws Exception {
         try (var engine = engine(home, paging)) {
             now(engine.broker()
                     .create(
@@ -181,7 +181,7 @@ class GateCrashTest {
     }
 
     @Test
-    void waitingReceivesEndWithTheirQueueAndWithTheEngine() {
+    void pendingReceivesEndWhenQueueIsDeletedOrEngineStops() {
         try (var engine = engine(home, false)) {
             engine.create();
             var ofQueue = engine.broker().receive(engine.orders(), 1, Duration.ofMinutes(1));

@@ -53,7 +53,7 @@ class GateTroubleTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void messageWithABrokenBodyComesAsItIsAndTakesNoOtherWithIt(boolean paging) throws Exception {
+    void malformedBodyIsDeliveredRawWithoutAffectingOtherMessages(boolean paging) throws Exception {
         try (var engine = engine(paging)) {
             engine.create(visibility(600));
             engine.send("first");
@@ -84,7 +84,7 @@ class GateTroubleTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void receiveThatMeetsOnlyMessagesThatAreTooOldEndsEmpty(boolean paging) {
+    void receiveReturnsEmptyWhenAllMessagesAreTooOld(boolean paging) {
         try (var engine = engine(paging)) {
             now(engine.broker().create(DEAD, QueueAttributes.DEFAULT));
             engine.create(visibility(30, new DeadLetterPolicy.ByAge(DEAD, Duration.ZERO)));
@@ -100,7 +100,7 @@ class GateTroubleTest {
     }
 
     @Test
-    void refusedBatchLeavesNothingBehind() {
+    void rejectedBatchLeavesNothingBehind() {
         try (var engine = TestEngine.with(home, REFUSES_WHEN_FULL)) {
             engine.create();
             var batch = Collections.nCopies(16, new NewMessage(BODY_64K, Duration.ZERO));
@@ -115,7 +115,7 @@ class GateTroubleTest {
     }
 
     @Test
-    void messageWhoseDeadLetterQueueIsFullStays() throws Exception {
+    void messageStaysWhenDeadLetterQueueIsFull() throws Exception {
         try (var engine = TestEngine.with(home, REFUSES_WHEN_FULL)) {
             var dead = now(engine.broker().create(DEAD, QueueAttributes.DEFAULT));
             engine.create(visibility(30, new DeadLetterPolicy.ByReceiveCount(DEAD, 1)));
@@ -137,7 +137,7 @@ class GateTroubleTest {
     }
 
     @Test
-    void handlesOfMessagesThatLieDeepInThePagesAreValidAfterARestart() {
+    void handlesOfDeeplyPagedMessagesAreValidAfterRestart() {
         try (var engine = engine(true)) {
             var record = engine.create(visibility(1));
             send64K(engine, 100);
@@ -183,7 +183,7 @@ class GateTroubleTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void messageWhoseLastLeaseEndedWhileTheEngineWasDownGoesToTheDeadLetterQueue(boolean paging) {
+    void messageWhoseLastLeaseExpiredDuringOutageIsDeadLettered(boolean paging) {
         try (var engine = engine(paging)) {
             now(engine.broker().create(DEAD, QueueAttributes.DEFAULT));
             engine.create(visibility(1, new DeadLetterPolicy.ByReceiveCount(DEAD, 1)));
@@ -202,7 +202,7 @@ class GateTroubleTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void messagesThatAConsumerNeverSawLeaveNoRecord(boolean paging) throws Exception {
+    void prefetchedMessagesLeaveNoLeaseRecord(boolean paging) throws Exception {
         try (var engine = engine(paging)) {
             engine.create();
             engine.send(IntStream.range(0, 20).mapToObj(Integer::toString).toArray(String[]::new));
@@ -252,7 +252,7 @@ class GateTroubleTest {
     }
 
     @Test
-    void whatWasConsumedBeforeARestartDoesNotComeAgainWhenItsPageIsDeletedWhileItIsRead() throws Exception {
+    void consumedMessageIsNotRedeliveredWhenPageIsDeletedDuringRead() throws Exception {
         try (var engine = TestEngine.paging(home)) {
             engine.create();
             engine.send("first", "second", "third", "fourth");

@@ -120,7 +120,7 @@ final class IncomingFlowTest {
     }
 
     @Test
-    void aCoreFrameThatIsTooLargeForTheHeapClosesItsConnection() throws Exception {
+    void coreFrameTooLargeForHeapClosesConnection() throws Exception {
         try (var client = new RawProducer(engine)) {
             client.write("ARTEMIS\177\0\0\0");
             try {

@@ -102,7 +102,7 @@ class JmsContractTest {
     }
 
     @Test
-    void everySubscriberOfATopicGetsEveryMessage() throws Exception {
+    void everyTopicSubscriberReceivesEveryMessage() throws Exception {
         var session = session();
         var topic = session.createTopic(name("topic"));
         var one = session.createConsumer(topic);
@@ -121,7 +121,7 @@ class JmsContractTest {
     }
 
     @Test
-    void durableSubscriptionKeepsMessagesForAnAbsentSubscriberAndARestart() throws Exception {
+    void durableSubscriptionKeepsMessagesWhileOfflineAndAcrossRestart() throws Exception {
         var topicName = name("topic");
         connection.close();
         connection = connect("absent-" + protocol);
@@ -167,7 +167,7 @@ class JmsContractTest {
     }
 
     @Test
-    void requestIsAnsweredOverATemporaryQueue() throws Exception {
+    void requestReplyWorksOverTemporaryQueue() throws Exception {
         var session = session();
         var requests = session.createQueue(name("requests"));
         var replies = session.createTemporaryQueue();
@@ -190,7 +190,7 @@ class JmsContractTest {
     }
 
     @Test
-    void aTemporaryTopicTakesProducersBeforeItsFirstSubscriber() throws Exception {
+    void temporaryTopicAcceptsProducersBeforeFirstSubscriber() throws Exception {
         var session = session();
         var topic = session.createTemporaryTopic();
         var producer = session.createProducer(topic);
@@ -205,7 +205,7 @@ class JmsContractTest {
     }
 
     @Test
-    void browserShowsWhatAConsumerWouldGetAndTakesNothing() throws Exception {
+    void browserShowsVisibleMessagesWithoutConsumingThem() throws Exception {
         var queue = name("browsed");
         engine.create(queue, QueueAttributes.DEFAULT);
         send(queue, "leased", "one", "two");
@@ -225,7 +225,7 @@ class JmsContractTest {
     }
 
     @Test
-    void selectorPicksAndLeavesTheRest() throws Exception {
+    void selectorConsumesOnlyMatchingMessages() throws Exception {
         var session = session();
         var queue = session.createQueue(name("selected"));
         var producer = session.createProducer(queue);
@@ -244,7 +244,7 @@ class JmsContractTest {
     }
 
     @Test
-    void prioritiesComeInOrderAndEqualOnesInTheOrderOfSending() throws Exception {
+    void messagesAreDeliveredByPriorityThenSendOrder() throws Exception {
         var session = session();
         var queue = session.createQueue(name("prioritized"));
         var producer = session.createProducer(queue);
@@ -258,7 +258,7 @@ class JmsContractTest {
     }
 
     @Test
-    void groupStaysWithOneConsumer() throws Exception {
+    void messageGroupStaysWithOneConsumer() throws Exception {
         var session = session();
         var queue = session.createQueue(name("grouped"));
         var one = session().createConsumer(queue);
@@ -298,7 +298,7 @@ class JmsContractTest {
     }
 
     @Test
-    void unacknowledgedMessagesComeBackWhenTheirSessionGoes() throws Exception {
+    void unacknowledgedMessagesAreRedeliveredWhenSessionCloses() throws Exception {
         var queue = name("unacknowledged");
         send(queue, "one", "two", "three");
         var session = connection.createSession(Session.CLIENT_ACKNOWLEDGE);

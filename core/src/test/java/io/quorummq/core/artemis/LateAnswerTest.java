@@ -40,7 +40,7 @@ final class LateAnswerTest {
 
     @ParameterizedTest
     @CsvSource({"CORE, CORE", "CORE, AMQP", "AMQP, CORE", "AMQP, AMQP"})
-    void anAnswerToATemporaryQueueThatIsGoneIsRefused(Protocol asks, Protocol answers) throws Exception {
+    void replyToDeletedTemporaryQueueIsRejected(Protocol asks, Protocol answers) throws Exception {
         ask(asks);
         var queues = queues();
 

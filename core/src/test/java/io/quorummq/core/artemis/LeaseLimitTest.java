@@ -47,7 +47,7 @@ class LeaseLimitTest {
     }
 
     @Test
-    void receiveThatMeetsTheBoundOfItsQueueGetsWhatFits() {
+    void receiveIsTruncatedAtQueueLimit() {
         try (var engine = engine(bounds(BOUND, MANY << 20, MANY, MANY << 20))) {
             engine.create(Attributes.visibility(600));
             send(engine, "orders", 10);
@@ -64,7 +64,7 @@ class LeaseLimitTest {
     }
 
     @Test
-    void allQueuesShareTheBoundOfTheBroker() {
+    void allQueuesShareBrokerLimit() {
         try (var engine = engine(bounds(MANY, MANY << 20, BOUND, MANY << 20))) {
             for (var queue : List.of("one", "other")) {
                 engine.create(queue, Attributes.visibility(600));
@@ -85,7 +85,7 @@ class LeaseLimitTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void theMessageThatReachesTheBoundOfBytesIsTheLastOne(boolean ofBroker) {
+    void messageThatReachesByteLimitIsLastOneLeased(boolean ofBroker) {
         var bounds = ofBroker ? bounds(MANY, MANY << 20, MANY, 1) : bounds(MANY, 1, MANY, MANY << 20);
         try (var engine = engine(bounds)) {
             engine.create(Attributes.visibility(600));
@@ -97,7 +97,7 @@ class LeaseLimitTest {
     }
 
     @Test
-    void waitingReceivesCrossTheBoundNoMoreThanOthers() {
+    void longPollingReceivesRespectLimit() {
         try (var engine = engine(bounds(BOUND, MANY << 20, MANY, MANY << 20))) {
             engine.create(Attributes.visibility(600));
             var waiting = IntStream.range(0, 4)
@@ -127,7 +127,7 @@ class LeaseLimitTest {
     }
 
     @Test
-    void leaseReadFromTheJournalCountsBeforeItsMessageIsRead() throws Exception {
+    void leaseLoadedFromJournalCountsBeforeItsMessageIsRead() throws Exception {
         try (var engine = TestEngine.with(home, TestEngine.PAGING, bounds(BOUND, MANY << 20, MANY, MANY << 20))) {
             engine.create(Attributes.visibility(3));
             send(engine, "orders", 10);

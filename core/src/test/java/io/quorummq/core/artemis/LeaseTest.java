@@ -39,7 +39,7 @@ class LeaseTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void receivedMessageIsInvisibleToEveryProtocolUntilItsTime(boolean paging) throws Exception {
+    void receivedMessageIsInvisibleToAllProtocolsUntilLeaseExpires(boolean paging) throws Exception {
         try (var engine = engine(paging)) {
             engine.create(visibility(2));
             engine.send("one");
@@ -115,7 +115,7 @@ class LeaseTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void delayedMessageComesInTimeAndNotBefore(boolean paging) {
+    void delayedMessageIsDeliveredWhenDueAndNotBefore(boolean paging) {
         try (var engine = engine(paging)) {
             engine.create();
             var sent = System.nanoTime();
@@ -133,7 +133,7 @@ class LeaseTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void clearAndDeleteTakeLeasedAndDelayedMessagesAlong(boolean paging) {
+    void purgeAndDeleteRemoveLeasedAndDelayedMessages(boolean paging) {
         try (var engine = engine(paging)) {
             engine.create();
             engine.send("leased", "waiting");
@@ -162,7 +162,7 @@ class LeaseTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void paged64KbMessagesUnderLeaseDoNotStopTheRest(boolean paging) {
+    void leasedPaged64KbMessagesDoNotBlockRemainingMessages(boolean paging) {
         try (var engine = engine(paging)) {
             engine.create(visibility(600));
             var body = "x".repeat(64 * 1024);
@@ -184,7 +184,7 @@ class LeaseTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void jmsAndAmqpReadWhatCmqSent(boolean paging) throws Exception {
+    void messagesAreExchangedBetweenCmqCoreAndAmqp(boolean paging) throws Exception {
         try (var engine = engine(paging)) {
             engine.create();
             engine.send("für core", "für amqp");

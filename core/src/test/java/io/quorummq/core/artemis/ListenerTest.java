@@ -28,7 +28,7 @@ class ListenerTest {
     private static final String ESTABLISHED = "01";
 
     @Test
-    void theSystemClosesTheListenerBeforeItsConnections(@TempDir Path home) throws Exception {
+    void listenerHasHigherDescriptorThanItsConnections(@TempDir Path home) throws Exception {
         try (var engine = TestEngine.in(home);
                 var client = new Socket(InetAddress.getLoopbackAddress(), engine.port())) {
             assertThat(client.isConnected()).isTrue();

@@ -66,7 +66,7 @@ final class MemoryAlarmRuleTest {
 
     @ParameterizedTest
     @EnumSource
-    void producersAreRejectedUntilTheAlarmClearsAndConsumersKeepWorking(Protocol protocol) throws Exception {
+    void producersAreRejectedDuringAlarmWhileConsumersKeepWorking(Protocol protocol) throws Exception {
         clients.send(protocol, queue, "before");
         reject();
 
@@ -93,7 +93,7 @@ final class MemoryAlarmRuleTest {
 
     @ParameterizedTest
     @EnumSource(names = {"CORE", "AMQP"})
-    void aRejectedSendDoesNotUndoTheAcknowledgementsOfItsSession(Protocol protocol) throws Exception {
+    void rejectedSendDoesNotUndoAcknowledgementsOfItsSession(Protocol protocol) throws Exception {
         clients.send(protocol, queue, "before");
         var session = clients.session(protocol, Session.CLIENT_ACKNOWLEDGE);
         var received = session.createConsumer(session.createQueue(queue)).receive(30_000);
@@ -109,7 +109,7 @@ final class MemoryAlarmRuleTest {
 
     @ParameterizedTest
     @EnumSource(names = {"CORE", "AMQP"})
-    void aTransactionCommitsUnlessOneOfItsSendsWasRejected(Protocol protocol) throws Exception {
+    void transactionCommitsUnlessOneOfItsSendsWasRejected(Protocol protocol) throws Exception {
         var session = clients.session(protocol, Session.SESSION_TRANSACTED);
         var producer = session.createProducer(session.createQueue(queue));
         producer.send(session.createTextMessage("before"));
@@ -143,7 +143,7 @@ final class MemoryAlarmRuleTest {
     }
 
     @Test
-    void sendsThatAreNeverConfirmedAreNotLost() throws Exception {
+    void unconfirmedSendsAreNotLost() throws Exception {
         var presettled = new JmsConnectionFactory(
                 "amqp://127.0.0.1:" + engine.port() + "?jms.presettlePolicy.presettleProducers=true");
         try (var amqp = presettled.createConnection(
@@ -180,7 +180,7 @@ final class MemoryAlarmRuleTest {
     }
 
     @Test
-    void aStompConnectionThatAlsoConsumesStaysOpen() throws Exception {
+    void stompConnectionWithConsumerStaysOpen() throws Exception {
         try (var stomp = RawProducer.stomp(engine)) {
             stomp.write("SUBSCRIBE\ndestination:" + queue + "\nid:1\nreceipt:1\n\n\0");
             assertThat(stomp.readStompFrame()).startsWith("RECEIPT");

@@ -31,7 +31,7 @@ class MessageAgeTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aMessageWithoutATimestampGrowsOldAlsoAcrossARestart(boolean isPaged) throws Exception {
+    void messageWithoutTimestampAgesAcrossRestart(boolean isPaged) throws Exception {
         try (var engine = TestEngine.with(home, isPaged ? TestEngine.PAGING : "", EngineSettings.DEFAULT, clock)) {
             if (isPaged) {
                 for (var name : QUEUES) {

@@ -16,7 +16,7 @@ final class MessageHooksTest {
     Path home;
 
     @Test
-    void aPluginThatComesLaterIsCalledInAnOlderFormOfItsHookUntilItGoes() throws Exception {
+    void deprecatedHookOfLatePluginIsCalledUntilUnregistered() throws Exception {
         var routed = new AtomicInteger();
         var plugin = new ActiveMQServerMessagePlugin() {
             @Override

@@ -60,7 +60,7 @@ final class MoveTest {
     }
 
     @Test
-    void aSelectionLeavesInOrderAndTheRestStaysOverARestart() throws JMSException {
+    void selectedMessagesMoveInOrderAndRestStayAcrossRestart() throws JMSException {
         fill("orders", 300);
 
         assertThat(ended(move(Kind.MOVE, "orders", where("n >= 5 AND n < 250"), "other"))
@@ -76,7 +76,7 @@ final class MoveTest {
     }
 
     @Test
-    void twoOperatorsAndAConsumerShareWhatThereIs() throws JMSException {
+    void concurrentMovesAndConsumerTakeEachMessageOnce() throws JMSException {
         fill("orders", 600);
 
         var first = move(Kind.MOVE, "orders", where("n >= 100"), "other");
@@ -90,7 +90,7 @@ final class MoveTest {
     }
 
     @Test
-    void whatTheQueueMetBeforeItsCommitDoesNotComeThereAsWell() throws Exception {
+    void movedMessageSkippedBeforeItsCommitIsNotAlsoDeliveredFromSource() throws Exception {
         engine.gate().getPagingStore().startPaging();
         try (var connection = engine.xa()) {
             var session = connection.createXASession();
@@ -115,7 +115,7 @@ final class MoveTest {
     }
 
     @Test
-    void browsingReachesPagesAndTouchesNothing() throws JMSException {
+    void browsingReadsPagesWithoutChangingMessages() throws JMSException {
         fill("orders", 200);
         engine.sendTo("orders", "tomorrow", Duration.ofDays(1));
         engine.receive(1, PATIENCE);
@@ -135,7 +135,7 @@ final class MoveTest {
     }
 
     @Test
-    void deadLettersGoEachToTheirOwnQueueAndStayIfThatIsGone() throws JMSException {
+    void redriveReturnsDeadLettersToSourceQueuesAndSkipsDeletedOnes() throws JMSException {
         for (var queue : List.of("other", "orders", "com.acme")) {
             fill(queue, 40);
             refuse(queue, 40);
@@ -163,8 +163,7 @@ final class MoveTest {
 
     @ParameterizedTest
     @CsvSource({"true, 10", "true, 300000", "false, 10", "false, 300000"})
-    void aDeadLetterComesBackWholeWithItsHistoryThoughItsDuplicateIdIsKnown(boolean byAmqp, int size)
-            throws JMSException {
+    void redriveKeepsBodyAndHistoryDespiteKnownDuplicateId(boolean byAmqp, int size) throws JMSException {
         try (var connection = byAmqp ? engine.amqp() : engine.core()) {
             var session = connection.createSession();
             var message = session.createTextMessage("x".repeat(size));
@@ -188,7 +187,7 @@ final class MoveTest {
     }
 
     @Test
-    void aTargetThatTakesNothingEndsTheMoveAndLosesNothing() throws Exception {
+    void blockedTargetFailsMoveWithoutLosingMessages() throws Exception {
         fill("orders", 30);
         engine.gate("other").getPagingStore().block();
 
@@ -200,7 +199,7 @@ final class MoveTest {
     }
 
     @Test
-    void deadLettersOnPagesKeepNoTransactionInMemoryAndComeAllTheSame(@TempDir Path other) throws JMSException {
+    void pagedDeadLettersAreDeliveredWithoutRetainingTransactions(@TempDir Path other) throws JMSException {
         engine.close();
         // This budget holds the records of about 200 transactions.
         engine = TestEngine.with(other, SMALL, EngineSettings.of(Map.of(), new MemoryBudget(6_000_000)));
@@ -225,7 +224,7 @@ final class MoveTest {
     }
 
     @Test
-    void aSlowMoveCanBeCancelled() throws JMSException {
+    void slowMoveCanBeCanceled() throws JMSException {
         fill("orders", 200);
         var slow = management().move(new Move.Request(Kind.DISCARD, "orders", Selection.ALL, "", Long.MAX_VALUE, 1));
         await().atMost(PATIENCE).until(() -> management().moves().get(0).moved() >= 2);

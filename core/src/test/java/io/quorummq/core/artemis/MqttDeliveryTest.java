@@ -50,7 +50,7 @@ final class MqttDeliveryTest {
     }
 
     @Test
-    void aRepeatedQos2PublishIsStoredOnceAndAReleasedIdIsFreeAgain() throws Exception {
+    void repeatedQos2PublishIsStoredOnceAndReleasedIdIsReusable() throws Exception {
         var subscriber = mqtt.connect(persistent(MQTT_3_1_1, "in-subscriber"));
         subscriber.subscribe("in", 1);
         subscriber.disconnect();
@@ -74,7 +74,7 @@ final class MqttDeliveryTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aQos2DeliveryContinuesAtTheStepThatItHadReached(boolean restarts) throws Exception {
+    void qos2DeliveryResumesAtItsLastStep(boolean restarts) throws Exception {
         var topic = "out/" + restarts;
         var connect = persistent(restarts ? MQTT_5 : MQTT_3_1_1, "out-" + restarts);
         var subscriber = mqtt.connect(connect);
@@ -147,7 +147,7 @@ final class MqttDeliveryTest {
     }
 
     @Test
-    void aClientThatReconnectsAtOnceGetsItsUnacknowledgedMessagesFirst() throws Exception {
+    void immediateReconnectReceivesUnacknowledgedMessagesFirst() throws Exception {
         var connect = persistent(MQTT_5, "hasty");
         var properties = property(MqttPropertyType.SESSION_EXPIRY_INTERVAL, 3600);
         properties.add(new MqttProperties.IntegerProperty(MqttPropertyType.RECEIVE_MAXIMUM.value(), 2));
@@ -169,7 +169,7 @@ final class MqttDeliveryTest {
     }
 
     @Test
-    void subscriptionsShareTheReceiveMaximumAndADiscardedMessageDoesNotUseItUp() throws Exception {
+    void subscriptionsShareReceiveMaximumAndDiscardedMessageFreesIt() throws Exception {
         var limits = property(MqttPropertyType.RECEIVE_MAXIMUM, 1);
         limits.add(new MqttProperties.IntegerProperty(MqttPropertyType.MAXIMUM_PACKET_SIZE.value(), 100));
         var subscriber = mqtt.connect(clean(MQTT_5, "slow").properties(limits));
@@ -185,7 +185,7 @@ final class MqttDeliveryTest {
     }
 
     @Test
-    void aMessageExpiryOf30DaysIsKept() throws Exception {
+    void messageExpiryOf30DaysDoesNotOverflow() throws Exception {
         var subscriber = mqtt.subscriber("expiring");
         var month = 30 * 24 * 3600;
 
@@ -197,7 +197,7 @@ final class MqttDeliveryTest {
     }
 
     @Test
-    void aTopicAliasStandsForItsTopic() throws Exception {
+    void topicAliasResolvesToItsTopic() throws Exception {
         var subscriber = mqtt.subscriber("aliased");
         var publisher = mqtt.connect();
 
@@ -212,7 +212,7 @@ final class MqttDeliveryTest {
     }
 
     @Test
-    void theLastRetainedValueCountsWhateverItsQosAndSizeAndSurvivesARestart() throws Exception {
+    void lastRetainedValueWinsForAnyQosAndSizeAndSurvivesRestart() throws Exception {
         var large = "x".repeat(2 << 20);
         var publisher = mqtt.connect();
         for (var i = 0; i < 50; i++) {
@@ -238,7 +238,7 @@ final class MqttDeliveryTest {
     }
 
     @Test
-    void aPacketThatIsTooLargeForTheHeapIsRejectedByItsHeader() throws Exception {
+    void packetTooLargeForHeapIsRejectedByItsHeader() throws Exception {
         var client = mqtt.connect();
         var limit = (int) client.connAckProperties()
                 .getProperty(MqttPropertyType.MAXIMUM_PACKET_SIZE.value())
@@ -266,7 +266,7 @@ final class MqttDeliveryTest {
     }
 
     @Test
-    void aRejectedMessageIsExplainedAndNotAcknowledged() throws Exception {
+    void rejectedMessageIsReportedAndNotAcknowledged() throws Exception {
         mqtt.engine.create("small", QueueAttributes.DEFAULT);
         var client = mqtt.connect();
 

@@ -40,7 +40,7 @@ final class MqttDurabilityTest {
     }
 
     @Test
-    void whatIsAcknowledgedIsInTheJournalFiles() throws Exception {
+    void acknowledgedDataIsInJournalFiles() throws Exception {
         var client = mqtt.connect(persistent(MQTT_5, "durable")
                 .willFlag(true)
                 .willTopic("durable/will")
@@ -76,7 +76,7 @@ final class MqttDurabilityTest {
     }
 
     @Test
-    void aCrashWhileARetainedMessageIsOverwrittenLeavesTheOldValue(@TempDir Path crashed) throws Exception {
+    void crashWhileOverwritingRetainedMessageKeepsOldValue(@TempDir Path crashed) throws Exception {
         var publisher = mqtt.connect();
         publisher.publish(message("crash", 1, "old value").retained(true));
         publisher.publish(message("crash", 1, "value that is cut off").retained(true));

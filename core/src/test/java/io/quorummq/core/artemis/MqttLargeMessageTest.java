@@ -22,7 +22,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Tag("slow")
 final class MqttLargeMessageTest {
     @Test
-    void aMessageOf50MegabytesIsDeliveredWholeAfterARestart(@TempDir Path home) throws Exception {
+    void messageOf50MegabytesIsDeliveredIntactAfterRestart(@TempDir Path home) throws Exception {
         var body = new byte[50 << 20];
         for (var i = 0; i < body.length; i++) {
             body[i] = (byte) (i % 251);

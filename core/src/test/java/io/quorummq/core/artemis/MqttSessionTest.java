@@ -63,7 +63,7 @@ final class MqttSessionTest {
     }
 
     @Test
-    void anotherUserCannotTakeOverResumeOrDiscardASession() throws Exception {
+    void anotherUserCannotTakeOverResumeOrDiscardSession() throws Exception {
         var owner = mqtt.connect(persistent(MQTT_3_1_1, "owned"));
         owner.subscribe("owned", 1);
 
@@ -81,7 +81,7 @@ final class MqttSessionTest {
     }
 
     @Test
-    void aFailedLoginLeavesTheSessionOfItsClientId() throws Exception {
+    void failedLoginDoesNotAffectSessionOfClientId() throws Exception {
         subscribeAndLeave(persistent(MQTT_3_1_1, "mistyped"), "mistyped");
 
         var rejected = mqtt.connect(clean(MQTT_3_1_1, "mistyped").password("wrong".getBytes(UTF_8)));
@@ -92,7 +92,7 @@ final class MqttSessionTest {
     }
 
     @Test
-    void otherClientsCannotChangeTheSubscriptionsOfASession() throws Exception {
+    void otherClientsCannotChangeSubscriptionsOfSession() throws Exception {
         subscribeAndLeave(persistent(MQTT_3_1_1, "plant"), "hall/door");
 
         var colliding = mqtt.connect(as(OTHER, clean(MQTT_5, "plant.hall")));
@@ -111,7 +111,7 @@ final class MqttSessionTest {
     }
 
     @Test
-    void aRejectedSubscriptionLeavesAnExistingQueueAndNoNewOne() throws Exception {
+    void rejectedSubscriptionKeepsExistingQueueAndCreatesNone() throws Exception {
         mqtt.engine.create("invoices", QueueAttributes.DEFAULT);
         mqtt.engine.sendTo("invoices", "kept", Duration.ZERO);
         var sender = mqtt.connect(as(SENDER, clean(MQTT_5, "sender")));
@@ -124,7 +124,7 @@ final class MqttSessionTest {
     }
 
     @Test
-    void aMessageWithoutPermissionIsNotAcknowledgedInMqtt31() throws Exception {
+    void unauthorizedPublishIsNotAcknowledgedInMqtt31() throws Exception {
         var sender = mqtt.connect(as(SENDER, clean(MqttVersion.MQTT_3_1, "old-sender")));
 
         sender.send(message("private/notes", 1, "rejected").build());
@@ -133,7 +133,7 @@ final class MqttSessionTest {
     }
 
     @Test
-    void aSharedSubscriptionOutlivesItsLastConnectedSubscriber() throws Exception {
+    void sharedSubscriptionOutlivesLastConnectedSubscriber() throws Exception {
         var leaving = mqtt.connect(as(OTHER, clean(MQTT_5, "leaving")));
         var offline = mqtt.connect(persistent(MQTT_5, "offline"));
         offline.subscribe("$share/workers/jobs", 1);
@@ -149,7 +149,7 @@ final class MqttSessionTest {
     }
 
     @Test
-    void aSessionStoredWithoutAnOwnerPassesToTheFirstUserWhoMayConsumeIt() throws Exception {
+    void ownerlessSessionPassesToFirstUserWithConsumePermission() throws Exception {
         mqtt.engine.featureLevel(FeatureLevel.OWNERSHIP - 1);
         try {
             subscribeAndLeave(persistent(MQTT_3_1_1, "ownerless"), "ownerless");
@@ -164,7 +164,7 @@ final class MqttSessionTest {
     }
 
     @Test
-    void theSessionOfARemovedCredentialPassesOn() throws Exception {
+    void sessionOfRemovedCredentialPassesToNextUser() throws Exception {
         var removed = new Credential("AKIDremoved", "secretKeyOfTheRemoved");
         mqtt.engine.credentials().put(removed.secretId(), removed);
         subscribeAndLeave(as(removed, persistent(MQTT_5, "inherited")), "inherited");
@@ -175,7 +175,7 @@ final class MqttSessionTest {
     }
 
     @Test
-    void sessionsExpireAtTheirTimeAcrossARestart() throws Exception {
+    void sessionsExpireOnTimeAcrossRestart() throws Exception {
         subscribeAndLeave(persistent(MQTT_5, "month"), "month");
         subscribeAndLeave(
                 persistent(MQTT_5, "hour").properties(property(MqttPropertyType.SESSION_EXPIRY_INTERVAL, 3600)),
@@ -196,7 +196,7 @@ final class MqttSessionTest {
     }
 
     @Test
-    void aNewLeaderPublishesTheWillsOfClientsThatDoNotReturn() throws Exception {
+    void newLeaderPublishesWillsOfClientsThatDoNotReconnect() throws Exception {
         var watcher = mqtt.connect(persistent(MQTT_5, "watcher"));
         watcher.subscribe("gone/#", 1);
         watcher.disconnect();
@@ -221,7 +221,7 @@ final class MqttSessionTest {
     }
 
     @Test
-    void aWillIsPublishedWhenAConnectionIsDroppedTakenOverOrEndedWithReasonCode4() throws Exception {
+    void willIsPublishedOnDropTakeoverAndDisconnectWithReasonCode4() throws Exception {
         var watcher = mqtt.subscriber("ended/#");
 
         mqtt.connect(withWill(persistent(MQTT_5, "dropped"), "ended/dropped")).close();
@@ -238,7 +238,7 @@ final class MqttSessionTest {
     }
 
     @Test
-    void aDelayedWillIsPublishedUnlessItsClientReturns() throws Exception {
+    void delayedWillIsPublishedUnlessClientReconnects() throws Exception {
         var watcher = mqtt.subscriber("delayed/#");
         for (var id : List.of("back", "away")) {
             var client = mqtt.connect(withWill(persistent(MQTT_5, id), "delayed/" + id)
@@ -258,7 +258,7 @@ final class MqttSessionTest {
     }
 
     @Test
-    void theCloseListenersOfAConnectionAreCalled() throws Exception {
+    void connectionCloseListenersAreCalled() throws Exception {
         var client = mqtt.connect(clean(MQTT_5, "counted"));
         var isClosed = new AtomicBoolean();
         MQTTStateManager.getInstance(mqtt.engine.engine().server())

@@ -20,7 +20,7 @@ final class NewQueueTest {
 
     /** Simulates a crash by copying the files immediately after the send. */
     @RepeatedTest(3)
-    void theFirstAcceptedMessageOfANewQueueIsStoredTogetherWithItsQueue() throws Exception {
+    void autoCreatedQueueIsDurableWithItsFirstMessage() throws Exception {
         try (var engine = TestEngine.in(home);
                 var connection = engine.amqp();
                 var session = connection.createSession();

@@ -44,7 +44,7 @@ final class PageCounterTest {
     }
 
     @Test
-    void countIsCorrectWhenAMessageIsConsumedBeforeItsCommitHasFinished() throws Exception {
+    void countIsCorrectWhenMessageIsConsumedBeforeItsCommitFinishes() throws Exception {
         try (var engine = pagingEngine()) {
             var server = engine.engine().server();
             var tx = new PausingTransaction(engine, "FinishPageMessageOperation", () -> {

@@ -51,7 +51,7 @@ final class PagingBudgetTest {
     }
 
     @Test
-    void backlogsInManyQueuesStayWithinTheBudgetAndDrainInOrderAfterARestart() throws Exception {
+    void manyBacklogsStayWithinBudgetAndDrainInOrderAfterRestart() throws Exception {
         var queues = IntStream.range(0, 12).mapToObj(n -> "backlog" + n).toList();
         try (var engine = engine(SHIPPED)) {
             try (var core = engine.core();
@@ -85,7 +85,7 @@ final class PagingBudgetTest {
     }
 
     @Test
-    void pagesThatAreLargerThanTheWholeCacheAreReadWithinIt() throws Exception {
+    void pagesLargerThanCacheAreReadWithinBudget() throws Exception {
         try (var spacious = TestEngine.with(home, ALWAYS_PAGING);
                 var connection = spacious.core()) {
             fill(connection, "orders", 200, 10_000);
@@ -118,7 +118,7 @@ final class PagingBudgetTest {
     }
 
     @Test
-    void aConsumerCanFillItsTransactionWhileOthersNeverAcknowledge() throws Exception {
+    void consumerCanFillTransactionWhileOthersNeverAcknowledge() throws Exception {
         try (var engine = engine(ALWAYS_PAGING);
                 var connection = engine.core()) {
             fill(connection, "hoarded", 1500, 10);
@@ -139,7 +139,7 @@ final class PagingBudgetTest {
     }
 
     @Test
-    void consumersThatNeverAcknowledgeCannotTakeTheWholeBacklogIntoMemory() throws Exception {
+    void consumersThatNeverAcknowledgeCannotLoadWholeBacklog() throws Exception {
         try (var engine = engine(ALWAYS_PAGING);
                 var connection = engine.core()) {
             fill(connection, "hoarded", 4000, 10);
@@ -155,7 +155,7 @@ final class PagingBudgetTest {
     }
 
     @Test
-    void aSelectorFindsAMessageBehindMoreThanFitsIntoTheCache() throws Exception {
+    void selectorFindsMessageBehindBacklogLargerThanCache() throws Exception {
         try (var engine = engine(SHIPPED);
                 var connection = engine.core()) {
             fill(connection, "orders", 400, 10_000);
@@ -169,7 +169,7 @@ final class PagingBudgetTest {
     }
 
     @Test
-    void idleBacklogsLeaveMemoryForAQueueThatIsConsumed() throws Exception {
+    void idleBacklogsLeaveMemoryForConsumedQueue() throws Exception {
         try (var engine = engine(SHIPPED);
                 var connection = engine.core()) {
             for (var n = 0; n < 8; n++) {
@@ -187,7 +187,7 @@ final class PagingBudgetTest {
     }
 
     @Test
-    void anAddressKeepsItsPageWhileOthersLeaveNoRoomToStopPaging() throws Exception {
+    void addressReusesItsPageWhenMemoryIsTooFullToStopPaging() throws Exception {
         var blocking = "</address-setting><address-setting match=\"blocking\">"
                 + "<address-full-policy>BLOCK</address-full-policy>";
         try (var engine = engine(SHIPPED + blocking);
@@ -207,7 +207,7 @@ final class PagingBudgetTest {
     }
 
     @Test
-    void acknowledgementsOfALongBacklogOfSmallMessagesDoNotPileUp() throws Exception {
+    void acknowledgementsOfLongBacklogDoNotAccumulate() throws Exception {
         try (var engine = engine(SHIPPED.replace("<max-size-bytes>20M", "<max-size-bytes>0"));
                 var connection = engine.amqp()) {
             fill(connection, "orders", 3000, 10);
@@ -221,7 +221,7 @@ final class PagingBudgetTest {
     }
 
     @Test
-    void committedTransactionsAreForgottenWithoutLosingOrRevivingMessages() throws Exception {
+    void committedTransactionsAreCleanedUpWithoutLosingOrRevivingMessages() throws Exception {
         var committed = 700;
         try (var engine = engine(ALWAYS_PAGING)) {
             var server = engine.engine().server();
@@ -260,7 +260,7 @@ final class PagingBudgetTest {
     }
 
     @Test
-    void aQueueThatReadsFewMessagesAtATimeStillRemovesExpiredOnesPromptly() throws Exception {
+    void queueWithSmallReadAheadRemovesExpiredMessagesPromptly() throws Exception {
         var clock = new SettableClock();
         try (var engine = TestEngine.with(home, ALWAYS_PAGING, EngineSettings.of(Map.of(), BUDGET), clock);
                 var connection = engine.core()) {

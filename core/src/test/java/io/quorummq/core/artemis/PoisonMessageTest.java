@@ -82,7 +82,7 @@ final class PoisonMessageTest {
     }
 
     @Test
-    void cmqCallersGetAnUnsafeBodyAsBase64() throws Exception {
+    void cmqCallersReceiveUnsafeBodyAsBase64() throws Exception {
         var bodies = unsafeBodies();
         sendAccepted("cmq", bodies);
         engine.sendTo("cmq", "next", Duration.ZERO);
@@ -96,7 +96,7 @@ final class PoisonMessageTest {
     }
 
     @Test
-    void aBodyAtTheDepthLimitIsStillJson() throws Exception {
+    void bodyAtDepthLimitIsStillRenderedAsJson() throws Exception {
         engine.create("json", QueueAttributes.DEFAULT);
         sendAccepted(
                 "json",
@@ -110,7 +110,7 @@ final class PoisonMessageTest {
     }
 
     @Test
-    void amqpConsumersGetAnUnsafeBodyUnchangedAfterARestart() throws Exception {
+    void amqpConsumersReceiveUnsafeBodyUnchangedAfterRestart() throws Exception {
         var bodies = unsafeBodies();
         sendAccepted("amqp", bodies);
         engine.restart();
@@ -127,7 +127,7 @@ final class PoisonMessageTest {
     }
 
     @Test
-    void aCoreConsumerGetsTheMessagesBehindAnUnsafeBodyOrFooter() throws Exception {
+    void coreConsumerReceivesMessagesBehindUnsafeBodyOrFooter() throws Exception {
         var messages = new ArrayList<>(unsafeBodies());
         unsafeValues().forEach(value -> messages.add(join(DURABLE, TEXT, mapSection(FOOTER, value))));
         sendAccepted("core", messages);
@@ -178,7 +178,7 @@ final class PoisonMessageTest {
     }
 
     @Test
-    void aDeeplyNestedFrameClosesItsConnection() throws Exception {
+    void deeplyNestedFrameClosesConnection() throws Exception {
         Object nested = "innermost";
         for (var level = 0; level < 100; level++) {
             nested = List.of(nested);
@@ -193,7 +193,7 @@ final class PoisonMessageTest {
     }
 
     @Test
-    void aFrameWithHugeArraysClosesItsConnectionBeforeLogin() throws Exception {
+    void frameWithHugeArraysClosesConnectionBeforeLogin() throws Exception {
         assertThat(responseToOpenFrame(NestedAmqp.hugeArrays())).startsWith("AMQP");
     }
 
@@ -207,7 +207,7 @@ final class PoisonMessageTest {
     }
 
     @Test
-    void aCoreBodyThatClaimsHugeValuesIsNotDecoded() throws Exception {
+    void coreBodyDeclaringHugeValuesIsNotDecoded() throws Exception {
         try (var connection = engine.core();
                 var session = (ActiveMQSession) connection.createSession()) {
             for (var queue : List.of("claims-cmq", "claims-amqp")) {
@@ -227,7 +227,7 @@ final class PoisonMessageTest {
     }
 
     @Test
-    void aCorePropertyThatClaimsAHugeValueIsRejected() throws Exception {
+    void corePropertyDeclaringHugeValueIsRejected() throws Exception {
         engine.create("properties", QueueAttributes.DEFAULT);
         try (var connection = engine.core();
                 var session = (ActiveMQSession) connection.createSession()) {
@@ -269,7 +269,7 @@ final class PoisonMessageTest {
     }
 
     @Test
-    void anErrorWhileReadingOneMessageDoesNotAffectTheOthers() {
+    void errorReadingOneMessageDoesNotAffectOthers() {
         engine.create("errors", QueueAttributes.DEFAULT);
         var poison = engine.sendTo("errors", "poison", Duration.ZERO).value();
         engine.sendTo("errors", "healthy", Duration.ZERO);

@@ -70,7 +70,7 @@ class PushQueueTest {
     }
 
     @Test
-    void messageIsHandedOutWithItsLabelsAndGoneWhenItIsDeleted() {
+    void messageIsDeliveredWithLabelsAndRemovedWhenDeleted() {
         var queue = subscribed("labels", Optional.empty());
         var id = topics.publish(
                 "labels", new PublishedMessage("hi", new Tags(List.of("a", "b")), Optional.of(new RoutingKey("x.y"))));
@@ -90,7 +90,7 @@ class PushQueueTest {
 
     /** The second delay is long enough for the message to be held in a bucket. */
     @Test
-    void messageComesAgainExactlyWhenItIsDueAndKeepsItsIdAndItsCount() {
+    void postponedMessageIsRedeliveredWhenDueWithSameIdAndCount() {
         var queue = subscribed("retries", Optional.empty());
         var id = topics.publish("retries", "again", "tag");
         var attempt = 1;
@@ -114,7 +114,7 @@ class PushQueueTest {
     }
 
     @Test
-    void whatIsGivenBackComesAtOnceAndDoesNotCount() {
+    void releasedMessageIsRedeliveredImmediatelyWithoutCountingAttempt() {
         var queue = subscribed("unposted", Optional.empty());
         topics.publish("unposted", "later");
 
@@ -126,7 +126,7 @@ class PushQueueTest {
     }
 
     @Test
-    void attemptsGoOnCountingAfterARestart() {
+    void attemptCountSurvivesRestart() {
         var queue = subscribed("lasting", Optional.empty());
         topics.publish("lasting", "near");
         topics.publish("lasting", "far");
@@ -156,7 +156,7 @@ class PushQueueTest {
     }
 
     @Test
-    void whatIsGivenUpGoesToTheSubscriptionsDeadLettersElseToThoseOfTheConfigurationElseNowhere() {
+    void failedPushUsesSubscriptionDlqThenConfiguredDlqThenIsDiscarded() {
         engine.create("own-letters", QueueAttributes.DEFAULT);
         var own = subscribed("kept", Optional.of(new QueueName("own-letters")));
         var usual = subscribed("usual", Optional.empty());
@@ -178,7 +178,7 @@ class PushQueueTest {
     }
 
     @Test
-    void messageThatCannotLeaveStaysInItsQueue() {
+    void messageStaysInQueueWhenDeadLetteringFails() {
         engine.create("broken-letters", QueueAttributes.DEFAULT);
         engine.engine().server().registerBrokerPlugin(new ActiveMQServerMessagePlugin() {
             @Override
@@ -202,7 +202,7 @@ class PushQueueTest {
     }
 
     @Test
-    void whatIsTooLargeIsGivenUpUnreadAndTheNextMessageFollows() throws Exception {
+    void oversizedMessageIsDeadLetteredUnreadAndNextOneIsDelivered() throws Exception {
         engine.create("large-letters", QueueAttributes.DEFAULT);
         var queue = subscribed("large", Optional.of(new QueueName("large-letters")));
         try (var connection = engine.core();
@@ -218,7 +218,7 @@ class PushQueueTest {
     }
 
     @Test
-    void messageOfAPublisherWhoseClockIsBehindIsNotTakenForOld() throws Exception {
+    void messageFromPublisherWithSlowClockIsNotTreatedAsExpired() throws Exception {
         var queue = subscribed("behind", Optional.empty());
         clock.advance(Duration.ofDays(3));
         for (var connection : List.of(engine.core(), engine.amqp())) {
@@ -234,7 +234,7 @@ class PushQueueTest {
     }
 
     @Test
-    void whatWaitsForADayOrIsTooMuchIsGivenUpThoughNobodyAsksForIt() {
+    void expiredAndExcessMessagesAreDeadLetteredInBackground() {
         engine.create("old-letters", QueueAttributes.DEFAULT);
         var queue = subscribed("old", Optional.of(new QueueName("old-letters")));
         for (var i = 0; i < 15; i++) {
@@ -248,7 +248,7 @@ class PushQueueTest {
     }
 
     @Test
-    void whereOrderMattersEachMessageWaitsForTheOneBeforeItAlsoAcrossARestart() {
+    void orderedSubscriptionDeliversOneMessageAtATimeAcrossRestart() {
         var queue = subscribed("ordered", Optional.empty(), true);
         topics.publish("ordered", "first");
         topics.publish("ordered", "second");
@@ -275,7 +275,7 @@ class PushQueueTest {
     }
 
     @Test
-    void endedSubscriptionHasNoMoreMessages() {
+    void deletedSubscriptionReturnsNoMessages() {
         var queue = subscribed("ending", Optional.empty());
         var next = queue.take(1, LEASE);
 

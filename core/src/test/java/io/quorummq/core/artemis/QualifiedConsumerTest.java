@@ -95,7 +95,7 @@ class QualifiedConsumerTest {
     }
 
     @Test
-    void theCoreApiDeletesAQueueRightAfterClosingItsConsumer() throws Exception {
+    void coreApiCanDeleteQueueRightAfterClosingItsConsumer() throws Exception {
         subscribe("deleted");
         var user = TestEngine.CREDENTIAL;
 

@@ -48,7 +48,7 @@ class QueueAndTopicTest {
 
     @ParameterizedTest
     @EnumSource
-    void messageForTheQueueReachesNoSubscriberOfTheTopic(Protocol protocol) throws Exception {
+    void queueMessageIsNotDeliveredToTopicSubscribers(Protocol protocol) throws Exception {
         var name = "news-" + protocol;
         try (var subscriber = subscriber(Protocol.CORE, "reader-" + protocol)) {
             var session = subscriber.createSession(Session.AUTO_ACKNOWLEDGE);
@@ -92,7 +92,7 @@ class QueueAndTopicTest {
 
     @ParameterizedTest
     @EnumSource(names = {"CORE", "AMQP"})
-    void limitsOfTheQueueDoNotBindPublishersOfTheTopic(Protocol protocol) throws Exception {
+    void queueLimitsDoNotApplyToTopicPublishers(Protocol protocol) throws Exception {
         var name = "feed-" + protocol;
         try (var subscriber = subscriber(protocol, "reader-of-" + name)) {
             var session = subscriber.createSession(Session.AUTO_ACKNOWLEDGE);
@@ -108,7 +108,7 @@ class QueueAndTopicTest {
 
     @ParameterizedTest
     @EnumSource(names = {"CORE", "AMQP"})
-    void eachMayComeFirst(Protocol protocol) throws Exception {
+    void queueAndTopicCanBeCreatedInEitherOrder(Protocol protocol) throws Exception {
         var queueFirst = "queue-first-" + protocol;
         clients.send(protocol, queueFirst, "for the queue");
         publish(protocol, queueFirst, "for nobody");
@@ -122,7 +122,7 @@ class QueueAndTopicTest {
 
     @ParameterizedTest
     @EnumSource(names = {"CORE", "AMQP"})
-    void eachIsThereForItsConsumers(Protocol protocol) throws Exception {
+    void consumersCanUseQueueAndTopicInEitherOrder(Protocol protocol) throws Exception {
         var name = "queue-then-topic-" + protocol;
         clients.send(protocol, name, "for the queue");
         try (var subscriber = subscriber(protocol, "reader-of-" + name)) {
@@ -142,7 +142,7 @@ class QueueAndTopicTest {
 
     /** STOMP clients and users of Artemis' core API can send messages without a routing type. */
     @Test
-    void messageThatNamesNeitherIsTheQueues() throws Exception {
+    void messageWithoutRoutingTypeGoesToQueue() throws Exception {
         var name = "undecided";
         try (var subscriber = engine.core("reader-of-" + name);
                 var locator = ActiveMQClient.createServerLocator("tcp://127.0.0.1:" + engine.port());
@@ -170,7 +170,7 @@ class QueueAndTopicTest {
 
     /** The messages of a plain AMQP publisher have no routing type, but its link does. */
     @Test
-    void publisherWithoutJmsIsNotBoundByTheQueuesLimits() throws Exception {
+    void queueLimitsDoNotApplyToPlainAmqpTopicPublisher() throws Exception {
         var name = "plain-feed";
         try (var subscriber = engine.amqp("reader-of-" + name);
                 var client = new AmqpClient(engine)) {

@@ -57,7 +57,7 @@ class QueueKindsTest {
     }
 
     @Test
-    void aRingKeepsTheNewestWhenALeaseEnds() throws Exception {
+    void ringQueueKeepsNewestMessagesWhenLeaseExpires() throws Exception {
         TestEngine.now(engine.broker().update(engine.find("ring"), Attributes.visibility(Duration.ofSeconds(1))));
         clients.send(Protocol.CMQ, "ring", "a");
         clients.send(Protocol.CORE, "ring", "b");
@@ -76,7 +76,7 @@ class QueueKindsTest {
     }
 
     @Test
-    void aMessageThatWasDelayedIsTheNewestOfARing() throws Exception {
+    void dueDelayedMessageIsNewestInRingQueue() throws Exception {
         clients.send(Protocol.CORE, "late", "a");
         clients.send(Protocol.CMQ, "late", "b");
         engine.sendTo("late", "delayed", Duration.ofMillis(300));
@@ -87,7 +87,7 @@ class QueueKindsTest {
     }
 
     @Test
-    void aLastValueQueueHasOneMessageForEachKeyAndIsNoneOfCmqs() throws Exception {
+    void lastValueQueueKeepsOneMessagePerKeyAndIsHiddenFromCmq() throws Exception {
         for (var price : List.of("1", "2", "3")) {
             send(Protocol.CORE, "prices", "gold " + price, "symbol", "gold");
             send(Protocol.AMQP, "prices", "tin " + price, "symbol", "tin");
@@ -101,7 +101,7 @@ class QueueKindsTest {
     }
 
     @Test
-    void aNonDestructiveQueueShowsItsMessagesToEveryConsumerAndIsNoneOfCmqs() throws Exception {
+    void nonDestructiveQueueServesEveryConsumerAndIsHiddenFromCmq() throws Exception {
         clients.send(Protocol.CORE, "kept", "stays");
 
         assertThat(engine.broker().find(new QueueName("kept"))).isEmpty();
@@ -112,7 +112,7 @@ class QueueKindsTest {
     }
 
     @Test
-    void anExclusiveQueueServesOneConsumerAtATime() throws Exception {
+    void exclusiveQueueServesOneConsumerAtATime() throws Exception {
         try (var session = clients.session(Protocol.CORE);
                 var first = session.createConsumer(session.createQueue("alone"))) {
             clients.send(Protocol.AMQP, "alone", "of the first");
@@ -126,7 +126,7 @@ class QueueKindsTest {
     }
 
     @Test
-    void aQueueWithAFilterRefusesCmqMessagesThatItWouldDrop() throws Exception {
+    void filteredQueueRejectsCmqMessagesThatItWouldDrop() throws Exception {
         send(Protocol.AMQP, "red", "red", "colour", "red");
         send(Protocol.CORE, "red", "green", "colour", "green");
 

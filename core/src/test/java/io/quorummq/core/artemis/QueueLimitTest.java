@@ -27,7 +27,7 @@ final class QueueLimitTest {
     Path home;
 
     @Test
-    void everyWayOfCreatingAQueueOrAnAddressIsRejectedUntilOneIsDeleted() throws Exception {
+    void allQueueAndAddressCreationIsRejectedUntilOneIsDeleted() throws Exception {
         try (var engine = engine("", MAX);
                 var clients = new Clients(engine)) {
             var topic = clients.session(Protocol.CORE).createTopic("news");
@@ -66,7 +66,7 @@ final class QueueLimitTest {
     }
 
     @Test
-    void storedAndDeclaredQueuesLoadAboveTheLimitAndTheBrokerCreatesItsOwn() throws JMSException {
+    void storedDeclaredAndInternalQueuesAreExemptFromLimit() throws JMSException {
         var deadLetters = "<auto-create-dead-letter-resources>true</auto-create-dead-letter-resources>"
                 + "<max-delivery-attempts>1</max-delivery-attempts>";
         try (var engine = engine(deadLetters, MAX)) {

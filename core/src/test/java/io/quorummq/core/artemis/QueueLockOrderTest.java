@@ -75,7 +75,7 @@ class QueueLockOrderTest {
             changeMessagePriority,           ID NINE,  false, 2
             changeMessagesPriority,          ALL NINE, false, 2
             """)
-    void aManagementOperationWaitsForThePageReaderWithoutLockingTheQueue(
+    void managementOperationWaitsForPageReaderWithoutLockingQueue(
             String operation, String parameters, boolean isLastValue, long left) throws Exception {
         var queue = pagingQueueWithTwoMessages(isLastValue);
         var request = session.createMessage(false);

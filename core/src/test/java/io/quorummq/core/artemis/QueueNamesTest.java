@@ -67,7 +67,7 @@ class QueueNamesTest {
     }
 
     @Test
-    void whatDeletesOrChangesTakesTheExactName() throws Exception {
+    void deleteAndUpdateRequireExactName() throws Exception {
         create("Ord");
         clients.send(Protocol.CORE, "ord", "of JMS");
         TestEngine.now(queues.delete(new QueueName("Ord")));
@@ -171,7 +171,7 @@ class QueueNamesTest {
     }
 
     @Test
-    void callersGoOnToMeanTheirQueueWhenJmsMakesOneOfTheirSpelling() throws Exception {
+    void aliasKeepsItsQueueWhenJmsCreatesQueueWithSameSpelling() throws Exception {
         create("pay");
         var pay = new QueueName("Pay");
         TestEngine.now(queues.get(pay).send(List.of(new NewMessage("first", Duration.ZERO))));
@@ -229,7 +229,7 @@ class QueueNamesTest {
 
     @ParameterizedTest
     @EnumSource
-    void everyCallNamesWhatElseHasTheName(Other other) throws Exception {
+    void everyCallReportsConflictingObject(Other other) throws Exception {
         try (var session = clients.session(Protocol.CORE)) {
             other.make(session, "X");
         }
@@ -245,7 +245,7 @@ class QueueNamesTest {
 
     @ParameterizedTest
     @EnumSource(names = {"CORE", "AMQP"})
-    void queueConsumerGetsNothingOfASubscriptionOfTheSameName(Protocol protocol) throws Exception {
+    void queueConsumerCannotConsumeSubscriptionWithSameName(Protocol protocol) throws Exception {
         try (var session = clients.session(Protocol.CORE)) {
             var news = session.createTopic("news");
             session.createSharedDurableConsumer(news, "X").close();
@@ -263,7 +263,7 @@ class QueueNamesTest {
 
     @ParameterizedTest
     @EnumSource(names = {"CORE", "AMQP"})
-    void messageForAQueueThatCannotBeMadeIsRefused(Protocol protocol) throws Exception {
+    void sendIsRejectedWhenQueueCannotBeCreated(Protocol protocol) throws Exception {
         try (var session = clients.session(Protocol.CORE)) {
             Other.OTHER_ADDRESS.make(session, "X");
         }
@@ -274,7 +274,7 @@ class QueueNamesTest {
     }
 
     @Test
-    void subscriberGetsNothingOfAQueueOfTheSameName() throws Exception {
+    void subscriberCannotConsumeQueueWithSameName() throws Exception {
         clients.send(Protocol.CORE, "ord", "of JMS");
 
         try (var session = clients.session(Protocol.CORE)) {
@@ -286,7 +286,7 @@ class QueueNamesTest {
     }
 
     @Test
-    void endingASubscriptionDeletesNoQueueOfThatName() throws Exception {
+    void unsubscribeDoesNotDeleteQueueWithSameName() throws Exception {
         clients.send(Protocol.CORE, "ord", "of JMS");
 
         try (var session = clients.session(Protocol.CORE)) {

@@ -80,7 +80,7 @@ class QueueRulesTest {
 
     @ParameterizedTest
     @EnumSource(names = {"CORE", "AMQP"})
-    void tooLargeMessageIsRefusedAndTheConnectionGoesOn(Protocol protocol) throws Exception {
+    void oversizedMessageIsRejectedAndConnectionStaysUsable(Protocol protocol) throws Exception {
         var queue = queue(Attributes.maxMessageBytes(1024));
 
         clients.send(protocol, queue, bytes(1024));
@@ -98,7 +98,7 @@ class QueueRulesTest {
 
     @ParameterizedTest
     @EnumSource(names = {"CORE", "AMQP"})
-    void sizeIsThatOfTheBodyAsCmqCountsItHoweverTheProtocolCarriesIt(Protocol protocol) throws Exception {
+    void sizeLimitUsesCmqBodySizeForEveryProtocol(Protocol protocol) throws Exception {
         var queue = queue(QueueAttributes.DEFAULT);
 
         // 65536 bytes of UTF-8 become 128 KB of UTF-16 in a core message, which is sent as a large message.
@@ -114,7 +114,7 @@ class QueueRulesTest {
 
     @ParameterizedTest
     @EnumSource(names = {"CORE", "AMQP"})
-    void fullQueueRefusesUntilThereIsRoom(Protocol protocol) throws Exception {
+    void fullQueueRejectsSendsUntilSpaceIsFree(Protocol protocol) throws Exception {
         var queue = queue(Attributes.maxMessages(2));
         clients.send(protocol, queue, "one");
         clients.send(Protocol.CMQ, queue, "two");
@@ -140,7 +140,7 @@ class QueueRulesTest {
 
     @ParameterizedTest
     @EnumSource(names = {"CORE", "AMQP"})
-    void transactionWithARefusedMessageStoresNothing(Protocol protocol) throws Exception {
+    void transactionWithRejectedMessageStoresNothing(Protocol protocol) throws Exception {
         var queue = queue(Attributes.maxMessageBytes(1024));
         try (var session = clients.session(protocol, Session.SESSION_TRANSACTED);
                 var producer = session.createProducer(session.createQueue(queue))) {
@@ -163,7 +163,7 @@ class QueueRulesTest {
 
     @ParameterizedTest
     @EnumSource(names = {"CORE", "AMQP"})
-    void messageOlderThanTheRetentionIsGone(Protocol protocol) throws Exception {
+    void messageOlderThanRetentionIsDeleted(Protocol protocol) throws Exception {
         var queue = queue(Attributes.retention(AGE));
         clients.send(protocol, queue, "old");
 
@@ -175,7 +175,7 @@ class QueueRulesTest {
 
     @ParameterizedTest
     @EnumSource(names = {"CORE", "AMQP"})
-    void agedMessageGoesToTheDeadLetterQueueAsANewOne(Protocol protocol) throws Exception {
+    void agedMessageIsDeadLetteredAsNewMessage(Protocol protocol) throws Exception {
         var dead = queue(QueueAttributes.DEFAULT);
         var queue = queue(Attributes.deadLetters(new DeadLetterPolicy.ByAge(new QueueName(dead), AGE)));
         clients.send(protocol, queue, session -> {
@@ -215,7 +215,7 @@ class QueueRulesTest {
 
     @ParameterizedTest
     @EnumSource(names = {"CORE", "AMQP"})
-    void largeDeadLetterIsWhole(Protocol protocol) throws Exception {
+    void largeDeadLetterIsIntact(Protocol protocol) throws Exception {
         var dead = queue(Attributes.maxMessageBytes(2 << 20));
         var queue = queue(Attributes.deadLetters(new DeadLetterPolicy.ByReceiveCount(new QueueName(dead), 1)));
         var body = "größe ".repeat(50_000);
@@ -265,7 +265,7 @@ class QueueRulesTest {
 
     @ParameterizedTest
     @EnumSource(names = {"CORE", "AMQP"})
-    void queueThatOnlyJmsMadeHasNoCmqLimits(Protocol protocol) throws Exception {
+    void queueCreatedByJmsHasNoCmqLimits(Protocol protocol) throws Exception {
         var queue = "jms-only-" + ++queues;
         clients.send(protocol, queue, bytes(200_000));
         clients.send(protocol, queue, "y".repeat(200_000));
@@ -284,7 +284,7 @@ class QueueRulesTest {
 
     @ParameterizedTest
     @EnumSource(names = {"CORE", "AMQP"})
-    void rulesBindAJmsQueueFromTheMomentThatItsAttributesAreSet(Protocol protocol) throws Exception {
+    void limitsApplyToJmsQueueOnceAttributesAreSet(Protocol protocol) throws Exception {
         var queue = "governed-later-" + ++queues;
         clients.send(protocol, queue, bytes(5000));
 

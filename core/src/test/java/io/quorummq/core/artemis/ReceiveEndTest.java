@@ -17,7 +17,7 @@ class ReceiveEndTest {
     Path home;
 
     @Test
-    void aReceiveThatWaitsWhenTheEngineClosesIsToldSoAndNotThatThereIsNoMessage() {
+    void pendingReceiveFailsWhenEngineCloses() {
         var engine = TestEngine.in(home);
         engine.create();
         var waiting = engine.broker().receive(engine.orders(), 1, Duration.ofSeconds(30));
@@ -28,7 +28,7 @@ class ReceiveEndTest {
     }
 
     @Test
-    void aReceiveThatWaitsWhenItsQueueIsDeletedFindsNoMessage() {
+    void pendingReceiveReturnsEmptyWhenQueueIsDeleted() {
         try (var engine = TestEngine.in(home)) {
             engine.create();
             var waiting = engine.broker().receive(engine.orders(), 1, Duration.ofSeconds(30));

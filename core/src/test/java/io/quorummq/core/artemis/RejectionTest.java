@@ -87,7 +87,7 @@ class RejectionTest {
 
     @ParameterizedTest
     @EnumSource(names = {"CORE", "AMQP"})
-    void itStaysWhereItsQueueHasNoDeadLetters(Protocol sender) throws Exception {
+    void rejectedMessageStaysWithoutDeadLetterQueue(Protocol sender) throws Exception {
         var queue = "lossless-" + sender;
         fill(sender, queue, "unwanted", "wanted");
 
@@ -98,7 +98,7 @@ class RejectionTest {
 
     @ParameterizedTest
     @EnumSource(names = {"CORE", "AMQP"})
-    void aReceiverIsNotOfferedAgainWhatItCannotDeliver(Protocol sender) throws Exception {
+    void undeliverableMessageIsNotOfferedToSameReceiverAgain(Protocol sender) throws Exception {
         var queue = "undeliverable-" + sender;
         fill(sender, queue, "unwanted", "wanted");
 
@@ -108,7 +108,7 @@ class RejectionTest {
     }
 
     @Test
-    void everyReceiverThatRefusedItIsSparedIt() throws Exception {
+    void messageIsNotOfferedToAnyReceiverThatRejectedIt() throws Exception {
         fill(Protocol.AMQP, "refused twice", "unwanted");
         try (var client = new AmqpClient(engine);
                 var one = client.connection().openReceiver("refused twice", new ReceiverOptions().autoAccept(false))) {
@@ -127,7 +127,7 @@ class RejectionTest {
     }
 
     @Test
-    void itGoesToTheDeadLetterQueueThatItsQueueNames() throws Exception {
+    void rejectedMessageGoesToDeadLetterQueueOfPolicy() throws Exception {
         engine.create("letters", QueueAttributes.DEFAULT);
         engine.create(
                 "governed",
@@ -141,7 +141,7 @@ class RejectionTest {
     }
 
     @Test
-    void itGoesToADeadLetterQueueThatIsMadeForIt() throws Exception {
+    void rejectedMessageGoesToAutoCreatedDeadLetterQueue() throws Exception {
         fill(Protocol.CORE, "making", "unwanted", "wanted");
 
         refuseFirst("making", delivery -> delivery.reject("test:unwanted", "not this one"));
@@ -151,7 +151,7 @@ class RejectionTest {
     }
 
     @Test
-    void aDeadLetterThatIsRejectedStays() throws Exception {
+    void rejectedDeadLetterStaysInItsQueue() throws Exception {
         fill(Protocol.CORE, "DLQ", "unwanted", "wanted");
 
         refuseFirst("DLQ", delivery -> delivery.reject("test:unwanted", "not this one"));
@@ -160,7 +160,7 @@ class RejectionTest {
     }
 
     @Test
-    void anAdministratorCannotSendItToDeadLettersThatAreNotThere() throws Exception {
+    void administratorCannotDeadLetterWithoutDeadLetterQueue() throws Exception {
         var queue = "lossless-managed";
         fill(Protocol.CORE, queue, "unwanted");
         var gate = engine.gate(queue);

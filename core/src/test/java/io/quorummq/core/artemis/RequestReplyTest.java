@@ -54,7 +54,7 @@ class RequestReplyTest {
 
     @ParameterizedTest
     @CsvSource({"CORE,CORE", "CORE,AMQP", "AMQP,CORE", "AMQP,AMQP"})
-    void anAnswerCarriesTheMessageIdOfItsRequest(Protocol asker, Protocol server) throws JMSException {
+    void replyCarriesMessageIdOfRequest(Protocol asker, Protocol server) throws JMSException {
         var requests = "requests-" + asker + "-" + server;
         try (var session = clients.session(asker)) {
             var replies = session.createTemporaryQueue();
@@ -72,7 +72,7 @@ class RequestReplyTest {
     }
 
     @Test
-    void anIdComesBackInItsOwnType() throws Exception {
+    void correlationIdKeepsTypeOfOriginalId() throws Exception {
         try (var client = new AmqpClient(engine);
                 var receiver = client.connection().openReceiver("answers", new ReceiverOptions())) {
             for (Object id : new Object[] {UUID.randomUUID(), "no prefix", "ID:x:1"}) {

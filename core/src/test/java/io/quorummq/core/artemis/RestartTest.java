@@ -112,7 +112,7 @@ class RestartTest {
 
     @ParameterizedTest
     @EnumSource(names = {"CORE", "AMQP"})
-    void deliveryDelayGoesOnWhereItWas(Protocol protocol) throws Exception {
+    void deliveryDelayContinuesAfterRestart(Protocol protocol) throws Exception {
         var queue = queue();
         var delay = Duration.ofMillis(1500);
         var sent = System.nanoTime();
@@ -130,7 +130,7 @@ class RestartTest {
 
     @ParameterizedTest
     @EnumSource(names = {"CORE", "AMQP"})
-    void nonPersistentMessageIsKeptHoweverLarge(Protocol protocol) throws Exception {
+    void nonPersistentMessageOfAnySizeSurvivesRestart(Protocol protocol) throws Exception {
         var queue = queue("kept-");
         for (var body : List.of("small", "large ".repeat(50_000))) {
             clients.send(
@@ -149,7 +149,7 @@ class RestartTest {
     }
 
     @Test
-    void enqueueTimeIsKeptWhateverTheSizeOfTheMessage() throws Exception {
+    void enqueueTimeIsKeptForAnyMessageSize() throws Exception {
         var queue = "timed-" + ++queues;
         engine.create(queue, Attributes.maxMessageBytes(1 << 20));
         fill(queue);
@@ -197,7 +197,7 @@ class RestartTest {
 
     @ParameterizedTest
     @EnumSource(names = {"CORE", "AMQP"})
-    void attemptsAreCountedAndTheLastOneLeadsToTheDeadLetterAddress(Protocol protocol) throws Exception {
+    void attemptsAreCountedAcrossRestartUntilDeadLettering(Protocol protocol) throws Exception {
         var queue = queue("attempts.");
         clients.send(protocol, queue, "poison");
         rollback(protocol, queue);
@@ -211,7 +211,7 @@ class RestartTest {
 
     @ParameterizedTest
     @EnumSource(names = {"CORE", "AMQP"})
-    void messageStaysWhereItsDeadLetterAddressIsNotThere(Protocol protocol) throws Exception {
+    void messageStaysWhenDeadLetterAddressDoesNotExist(Protocol protocol) throws Exception {
         var queue = queue("lossless.");
         clients.send(protocol, queue, "stubborn");
         for (int i = 0; i < 5; i++) {
@@ -259,7 +259,7 @@ class RestartTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void preparedReceiveIsFinishedAfterTheRestart(boolean commit) throws Exception {
+    void preparedReceiveCanBeCompletedAfterRestart(boolean commit) throws Exception {
         var queue = queue("xa.");
         engine.create("xa-leased-" + queues, Attributes.visibility(Duration.ofSeconds(1)));
         var leasedBefore = "xa-leased-" + queues;
@@ -296,7 +296,7 @@ class RestartTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void preparedSendIsFinishedAfterTheRestart(boolean commit) throws Exception {
+    void preparedSendCanBeCompletedAfterRestart(boolean commit) throws Exception {
         var queue = queue();
         var xid = prepare("send " + queues, session -> {
             try (var producer = session.createProducer(session.createQueue(queue))) {
@@ -316,7 +316,7 @@ class RestartTest {
     }
 
     @Test
-    void preparedSendIsThereThoughNothingElseIsOnItsPages() throws Exception {
+    void preparedSendSurvivesRestartOnOtherwiseEmptyPage() throws Exception {
         engine.create();
         if (paging) {
             engine.gate().getPagingStore().startPaging();

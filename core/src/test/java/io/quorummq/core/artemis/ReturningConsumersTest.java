@@ -62,7 +62,7 @@ class ReturningConsumersTest {
 
     @ParameterizedTest
     @CsvSource({"orders, true", "orders, false", "orders::orders, true", "orders::orders, false"})
-    void aListenerHearsWhatIsSentToTheNewQueue(String name, boolean restart) throws Exception {
+    void listenerReceivesMessagesFromRecreatedQueue(String name, boolean restart) throws Exception {
         try (var engine = TestEngine.in(home);
                 var connection = connect(engine, RETURNING);
                 var session = connection.createSession()) {
@@ -86,7 +86,7 @@ class ReturningConsumersTest {
 
     @ParameterizedTest
     @ValueSource(ints = {Session.AUTO_ACKNOWLEDGE, Session.CLIENT_ACKNOWLEDGE, Session.SESSION_TRANSACTED})
-    void whatWasReceivedOfTheOldQueueDoesNotStandInTheWay(int mode) throws Exception {
+    void acknowledgingMessagesOfDeletedQueueDoesNotFail(int mode) throws Exception {
         try (var engine = TestEngine.in(home);
                 var connection = connect(engine, RETURNING);
                 var session = connection.createSession(mode)) {
@@ -117,7 +117,7 @@ class ReturningConsumersTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "&consumerWindowSize=0"})
-    void whoAsksForAMessageMeanwhileIsToldThatThereIsNone(String fetchesAhead) throws Exception {
+    void receiveNoWaitReturnsNullWhileQueueIsDeleted(String fetchesAhead) throws Exception {
         try (var engine = TestEngine.in(home);
                 var connection = connect(engine, RETURNING + fetchesAhead);
                 var session = connection.createSession()) {
@@ -135,7 +135,7 @@ class ReturningConsumersTest {
     }
 
     @Test
-    void aConsumerMayCloseMeanwhileAndTakesNothing() throws Exception {
+    void consumerClosedWhileQueueIsDeletedReceivesNothing() throws Exception {
         try (var engine = TestEngine.in(home);
                 var connection = connect(engine, RETURNING);
                 var session = connection.createSession()) {

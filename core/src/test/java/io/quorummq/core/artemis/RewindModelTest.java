@@ -52,7 +52,7 @@ class RewindModelTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void everyMessageComesAsOftenAsItShould(long seed) throws Exception {
+    void deliveriesMatchModel(long seed) throws Exception {
         var random = new Random(seed);
         try (var engine =
                 TestEngine.with(home, "<page-size-bytes>200K</page-size-bytes>", EngineSettings.DEFAULT, clock)) {

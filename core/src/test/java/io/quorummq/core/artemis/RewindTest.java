@@ -73,7 +73,7 @@ class RewindTest {
     }
 
     @Test
-    void whatWasProducedSinceThenComesAgainInOrderAsOftenAsOneLikes() {
+    void replayRedeliversMessagesInOrderRepeatedly() {
         try (var engine = engine()) {
             engine.create(Attributes.rewind(Duration.ofHours(1)));
             var times = send(engine, 1, 30);
@@ -92,7 +92,7 @@ class RewindTest {
     }
 
     @Test
-    void whatIsNotConsumedYetComesInItsPlace() {
+    void unconsumedMessagesKeepTheirPosition() {
         try (var engine = engine()) {
             engine.create(Attributes.rewind(Duration.ofHours(1)));
             var times = send(engine, 1, 30);
@@ -105,7 +105,7 @@ class RewindTest {
     }
 
     @Test
-    void whatSomebodyHoldsStaysThere() {
+    void leasedMessagesAreNotReplayed() {
         try (var engine = engine()) {
             engine.create(Attributes.rewind(Duration.ofHours(1)));
             var times = send(engine, 1, 20);
@@ -124,7 +124,7 @@ class RewindTest {
     }
 
     @Test
-    void transactionsThatWereRolledBackStayAway() throws JMSException {
+    void rolledBackMessagesAreNotReplayed() throws JMSException {
         try (var engine = engine()) {
             engine.create(Attributes.rewind(Duration.ofHours(1)));
             var before = clock.instant();
@@ -156,7 +156,7 @@ class RewindTest {
     }
 
     @Test
-    void whoeverConsumedIt() throws JMSException {
+    void messagesConsumedByAnyProtocolAreReplayed() throws JMSException {
         try (var engine = engine()) {
             engine.create(Attributes.rewind(Duration.ofHours(1)));
             var times = send(engine, 1, 24);
@@ -172,7 +172,7 @@ class RewindTest {
 
     /** Disk space is freed when the replay window has passed, while later messages are still retained. */
     @Test
-    void itIsKeptForItsTimeAndNoLonger() {
+    void messagesAreRetainedOnlyForReplayWindow() {
         try (var engine = engine()) {
             engine.create(Attributes.rewind(Duration.ofHours(1)));
             send(engine, 1, 30);
@@ -196,7 +196,7 @@ class RewindTest {
     }
 
     @Test
-    void largeOnesComeWhole() throws Exception {
+    void largeMessagesAreReplayedIntact() throws Exception {
         try (var engine = engine()) {
             engine.create(Attributes.rewind(Duration.ofHours(1)));
             var before = clock.instant();
@@ -217,7 +217,7 @@ class RewindTest {
 
     /** Covers a prepared XA branch and a transaction that is interrupted by a crash. */
     @Test
-    void whatIsCommittedLateComesFromThenOn(@TempDir Path crashed) throws Exception {
+    void lateCommittedMessagesAreReplayedOnlyAfterCommit(@TempDir Path crashed) throws Exception {
         var before = clock.instant();
         try (var engine = engine()) {
             engine.create(Attributes.rewind(Duration.ofHours(1)));
@@ -257,7 +257,7 @@ class RewindTest {
 
     /** A message with a long redelivery delay has been moved from its page to a bucket. */
     @Test
-    void whatWaitsForAnotherDeliveryComesOnce() throws Exception {
+    void messageAwaitingRedeliveryIsDeliveredOnce() throws Exception {
         try (var engine = TestEngine.with(
                 home, PAGES + "<redelivery-delay>600000</redelivery-delay>", EngineSettings.DEFAULT, clock)) {
             engine.create(Attributes.rewind(Duration.ofHours(1)));
@@ -281,7 +281,7 @@ class RewindTest {
     }
 
     @Test
-    void whatWasClearedStaysAway() {
+    void purgedMessagesAreNotReplayed() {
         try (var engine = engine()) {
             engine.create(Attributes.rewind(Duration.ofHours(1)));
             var before = clock.instant();
@@ -305,7 +305,7 @@ class RewindTest {
     }
 
     @Test
-    void theOldestGoWhenItIsTooMuchForTheDisk() {
+    void oldestMessagesAreDeletedWhenDiskLimitIsExceeded() {
         var settings = EngineSettings.of(Map.of("rewind-disk-max", "2500000"));
         try (var engine = TestEngine.with(home, PAGES, settings, clock)) {
             engine.create(Attributes.rewind(Duration.ofHours(1)));
@@ -322,7 +322,7 @@ class RewindTest {
 
     /** The queue's pages are then handled like those of any other queue. */
     @Test
-    void aQueueThatKeepsNothingAnyMoreLeavesItsPages() {
+    void queueStopsPagingWhenReplayIsDisabled() {
         try (var engine = engine()) {
             engine.create(Attributes.rewind(Duration.ofHours(1)));
             send(engine, 1, 30);

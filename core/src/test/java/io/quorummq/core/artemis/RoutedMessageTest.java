@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class RoutedMessageTest {
     /** The lookup moves the position of an AMQP message's buffer, so the page would receive shifted bytes. */
     @Test
-    void aTransactedMessageIsNotSearchedForADuplicateIdAfterItIsRouted(@TempDir Path home) throws Exception {
+    void transactedMessageIsNotSearchedForDuplicateIdAfterRouting(@TempDir Path home) throws Exception {
         try (var engine = TestEngine.paging(home)) {
             var server = engine.engine().server();
             var searches = new AtomicInteger();

@@ -72,7 +72,7 @@ class SelectorNamesTest {
                 "\"größe\" LIKE 'gr%' AND größe <> 'it''s größe'",
                 "größe IN ('groß') OR missing IS NOT NULL"
             })
-    void consumersAndBrowsersOfQueues(String selector) throws Exception {
+    void nonAsciiSelectorsWorkForQueueConsumersAndBrowsers(String selector) throws Exception {
         try (var connection = connect();
                 var session = connection.createSession()) {
             var queue = session.createQueue("sizes-" + ++names);
@@ -92,7 +92,7 @@ class SelectorNamesTest {
     }
 
     @Test
-    void whatIsNoSelectorIsRefused() throws Exception {
+    void invalidSelectorIsRejected() throws Exception {
         try (var connection = connect();
                 var session = connection.createSession()) {
             var queue = session.createQueue("refusing");

@@ -45,7 +45,7 @@ class SendOnceTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aRepetitionIsAnsweredAsTheFirstAndStoredOnceAcrossARestartToo(boolean paging) throws Exception {
+    void retryReturnsSameIdsAndIsStoredOnceAcrossRestart(boolean paging) throws Exception {
         try (var engine = paging ? TestEngine.paging(home) : TestEngine.in(home)) {
             engine.create();
             engine.send("in front"); // This makes a paging address start to page.
@@ -72,7 +72,7 @@ class SendOnceTest {
     }
 
     @Test
-    void aMessageThatWasReceivedAndDeletedIsNotStoredAgain() {
+    void deletedMessageIsNotStoredAgain() {
         try (var engine = TestEngine.in(home)) {
             engine.create();
             sendOnce(engine, "id-1", NO_DELAY, "x");
@@ -85,7 +85,7 @@ class SendOnceTest {
     }
 
     @Test
-    void aDelayedMessageIsStoredOnce() {
+    void delayedMessageIsStoredOnce() {
         try (var engine = TestEngine.in(home)) {
             engine.create();
             var first = sendOnce(engine, "id-1", Duration.ofSeconds(1), "later");
@@ -103,7 +103,7 @@ class SendOnceTest {
     }
 
     @Test
-    void aBatchIsStoredOnceAsAWhole() {
+    void batchIsStoredOnceAsAWhole() {
         try (var engine = TestEngine.in(home)) {
             engine.create();
             var first = sendOnce(engine, "id-1", NO_DELAY, "a", "b", "c");
@@ -118,7 +118,7 @@ class SendOnceTest {
     }
 
     @Test
-    void sendsThatRaceAreStoredOnceAndAnsweredAlike() throws InterruptedException {
+    void concurrentSendsAreStoredOnceAndReturnSameIds() throws InterruptedException {
         try (var engine = TestEngine.in(home)) {
             engine.create();
             var threads = Executors.newFixedThreadPool(4);
@@ -146,7 +146,7 @@ class SendOnceTest {
     }
 
     @Test
-    void aFailedSendLeavesItsIdUnused() {
+    void failedSendLeavesItsIdUnused() {
         var smallAndFull = "<max-size-bytes>100000</max-size-bytes><address-full-policy>FAIL</address-full-policy>";
         try (var engine = TestEngine.with(home, smallAndFull)) {
             engine.create();
@@ -171,7 +171,7 @@ class SendOnceTest {
     }
 
     @Test
-    void aRepetitionIsAnsweredEvenWhenTheQueueHasFilledUpMeanwhile() {
+    void retrySucceedsEvenWhenQueueHasFilledUp() {
         try (var engine = TestEngine.in(home)) {
             engine.create(Attributes.maxMessages(1));
             var first = sendOnce(engine, "id-1", NO_DELAY, "x");
@@ -185,7 +185,7 @@ class SendOnceTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void jmsAndCmqSendersShareOneWindow(boolean amqp) throws JMSException {
+    void jmsAndCmqProducersShareOneDuplicateWindow(boolean amqp) throws JMSException {
         try (var engine = TestEngine.in(home);
                 var connection = amqp ? engine.amqp() : engine.core()) {
             engine.create();
@@ -204,7 +204,7 @@ class SendOnceTest {
     }
 
     @Test
-    void whoSendsOnWhatItReceivedIsNotTakenForARepetition() throws JMSException {
+    void forwardedMessageIsNotTreatedAsDuplicate() throws JMSException {
         try (var engine = TestEngine.in(home);
                 var connection = engine.core();
                 var session = connection.createSession();
@@ -222,7 +222,7 @@ class SendOnceTest {
     }
 
     @Test
-    void aDeadLetterIsANewMessageWithAnIdOfItsOwn() {
+    void deadLetterGetsNewMessageId() {
         try (var engine = TestEngine.in(home)) {
             engine.create("dead", Attributes.visibility(30));
             engine.create(Attributes.visibility(1, new DeadLetterPolicy.ByReceiveCount(new QueueName("dead"), 1)));
@@ -237,7 +237,7 @@ class SendOnceTest {
     }
 
     @Test
-    void aNewQueueOfTheSameNameKnowsNothingOfTheOldOnesIds() {
+    void recreatedQueueDoesNotKnowOldDeduplicationIds() {
         try (var engine = TestEngine.in(home)) {
             engine.create();
             var first = sendOnce(engine, "id-1", NO_DELAY, "old");
@@ -252,7 +252,7 @@ class SendOnceTest {
     }
 
     @Test
-    void aClearedQueueStoresWhatIsSentAgain() {
+    void purgedQueueStoresRetriedSendAgain() {
         try (var engine = TestEngine.in(home)) {
             engine.create();
             sendOnce(engine, "id-1", NO_DELAY, "old");

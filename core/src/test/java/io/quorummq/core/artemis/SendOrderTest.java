@@ -141,7 +141,7 @@ class SendOrderTest {
 
     /** Artemis stores a message with a duplicate id in its own transaction. */
     @Test
-    void aPagedMessageWaitsForAnEarlierOneWithADuplicateId() throws Exception {
+    void pagedMessageWaitsForEarlierMessageWithDuplicateId() throws Exception {
         var queue = createQueue(RoutingType.ANYCAST);
         queue.getPagingStore().startPaging();
         var session = streaming("CORE").createSession();
@@ -158,7 +158,7 @@ class SendOrderTest {
     }
 
     @Test
-    void aMessageThatIsBeingReadDoesNotOvertakeASkippedOneWhoseTransactionCommitsMeanwhile() throws Exception {
+    void messageBeingReadDoesNotOvertakeSkippedMessageOnCommit() throws Exception {
         var queue = createQueue(RoutingType.ANYCAST);
         queue.getPagingStore().startPaging();
         queue.pause();
@@ -185,7 +185,7 @@ class SendOrderTest {
     }
 
     @Test
-    void aTransactionThatHasAlreadyPagedToAnotherAddressStaysInOrder() throws Exception {
+    void transactionThatPagedToAnotherAddressStaysInOrder() throws Exception {
         var other = createQueue(RoutingType.ANYCAST);
         other.getPagingStore().startPaging();
         chooseAddress();
@@ -222,7 +222,7 @@ class SendOrderTest {
     }
 
     @Test
-    void aNonDurableWildcardSubscriberStaysInOrderWhenADurableSubscriptionStartsPaging() throws Exception {
+    void wildcardSubscriberStaysInOrderWhenDurableSubscriptionStartsPaging() throws Exception {
         address = "wide.a";
         var durable = createQueue(RoutingType.MULTICAST);
         var subscribing = streaming("CORE").createSession();
@@ -243,7 +243,7 @@ class SendOrderTest {
     }
 
     @Test
-    void anOpenTransactionDoesNotHoldUpOtherProducers() throws Exception {
+    void openTransactionDoesNotBlockOtherProducers() throws Exception {
         var queue = createQueue(RoutingType.ANYCAST);
         var open = streaming("CORE").createSession(Session.SESSION_TRANSACTED);
         var transacted = open.createProducer(open.createQueue(address));
@@ -261,7 +261,7 @@ class SendOrderTest {
     }
 
     @Test
-    void aSessionThatIsClosedByForceDoesNotHoldUpTheQueue() throws Exception {
+    void forciblyClosedSessionDoesNotBlockQueue() throws Exception {
         var queue = createQueue(RoutingType.ANYCAST);
         queue.getPagingStore().startPaging();
         var session = streaming("CORE").createSession();
@@ -284,7 +284,7 @@ class SendOrderTest {
     /** No thread interleaving is forced here. The address starts and stops paging on its own in every round. */
     @ParameterizedTest
     @ValueSource(strings = {"CORE", "AMQP"})
-    void aStreamStaysInOrderWhilePagingStartsAndStops(String protocol) throws Exception {
+    void streamStaysInOrderWhilePagingStartsAndStops(String protocol) throws Exception {
         var queue = createQueue(RoutingType.ANYCAST);
         var consumer = consumerOf(queue);
         var session = streaming(protocol).createSession();

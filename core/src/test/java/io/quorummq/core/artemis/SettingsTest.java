@@ -88,7 +88,7 @@ class SettingsTest {
     }
 
     @Test
-    void oneAttributeOfAJmsQueueBringsNoLimitThatWasNotNamed() throws Exception {
+    void settingOneAttributeOnJmsQueueAddsNoOtherLimit() throws Exception {
         var settings = List.of(
                 new Setting(Protocol.CORE, Attribute.VISIBILITY_TIMEOUT, 5),
                 new Setting(Protocol.AMQP, Attribute.VISIBILITY_TIMEOUT, 5),
@@ -120,7 +120,7 @@ class SettingsTest {
 
     @ParameterizedTest
     @EnumSource(names = {"CORE", "AMQP"})
-    void aRetentionThatIsSetBindsAloneUntilItIsTakenAway(Protocol protocol) throws Exception {
+    void retentionAppliesAloneUntilRemoved(Protocol protocol) throws Exception {
         var queue = "kept-" + protocol;
         clients.send(protocol, queue, "old");
         clock.advance(TEN_DAYS);
@@ -138,7 +138,7 @@ class SettingsTest {
     }
 
     @Test
-    void messagesOnPagesAreCountedBeforehandToo(@TempDir Path home) throws Exception {
+    void previewCountsPagedMessages(@TempDir Path home) throws Exception {
         try (var paging = TestEngine.paging(home)) {
             paging.create(QueueAttributes.UNSET);
             paging.send("one", "two", "three");
@@ -153,7 +153,7 @@ class SettingsTest {
     }
 
     @Test
-    void aPolicyByAgeTellsBeforehandWhatItMovesAndEndsOnItsOwn() throws Exception {
+    void ageBasedPolicyCanBePreviewedAppliedAndRemoved() throws Exception {
         engine.create("dead", QueueAttributes.DEFAULT);
         clients.send(Protocol.CORE, "aging", "old");
         clock.advance(TEN_DAYS);
@@ -172,7 +172,7 @@ class SettingsTest {
     }
 
     @Test
-    void aQueueThatCmqMadeHasAllLimitsUntilTheyAreTakenAway() throws Exception {
+    void cmqQueueHasAllLimitsUntilTheyAreRemoved() throws Exception {
         engine.create("made", QueueAttributes.DEFAULT);
         assertThatThrownBy(() -> clients.send(Protocol.CORE, "made", LARGE)).isInstanceOf(JMSException.class);
 
@@ -185,7 +185,7 @@ class SettingsTest {
     }
 
     @Test
-    void settingsEndWithTheirQueueWhoeverDeletesIt() throws Exception {
+    void attributesAreDeletedWithQueue() throws Exception {
         clients.send(Protocol.CORE, "ended", "one");
         set("ended", AttributeChanges.none().with(Attribute.MAX_MESSAGE_BYTES, 1024));
         assertThatThrownBy(() -> clients.send(Protocol.CORE, "ended", LARGE)).isInstanceOf(JMSException.class);
@@ -197,7 +197,7 @@ class SettingsTest {
     }
 
     @Test
-    void settingsComeBackWithAQueueThatWasTakenAwayUnused() throws Exception {
+    void attributesAreRestoredWhenAutoDeletedQueueIsRecreated() throws Exception {
         var server = engine.engine().server();
         clients.send(Protocol.CORE, "back", "one");
         set("back", AttributeChanges.none().with(Attribute.MAX_MESSAGE_BYTES, 1024));
@@ -210,7 +210,7 @@ class SettingsTest {
     }
 
     @Test
-    void aRecordOfANodeThatKnowsNoOpenLimitsBindsAsThere() throws Exception {
+    void recordFromOlderVersionKeepsItsLimits() throws Exception {
         clients.send(Protocol.CORE, "known", "old");
         storage()
                 .storeKeyValuePair(
@@ -228,7 +228,7 @@ class SettingsTest {
 
     /** A node of an older version reads each field as a number, and rejects or deletes messages that exceed it. */
     @Test
-    void limitsThatNobodySetAreStoredAsNumbersThatNobodyReaches() throws Exception {
+    void unsetLimitsAreStoredAsUnreachableNumbers() throws Exception {
         clients.send(Protocol.CORE, "open", "one");
         set("open", AttributeChanges.none().with(Attribute.VISIBILITY_TIMEOUT, 5));
 

@@ -60,7 +60,7 @@ class SharedBodyTest {
 
     @ParameterizedTest
     @MethodSource("everyDirection")
-    void textArrivesAsTheSameText(Protocol from, Protocol to) throws Exception {
+    void textBodyIsUnchangedAcrossProtocols(Protocol from, Protocol to) throws Exception {
         for (var text : List.of("plain", "für 消息 \uD83D\uDE00 \uD840\uDC00", " \t\r\n\"'<&\\", "x".repeat(70_000))) {
             clients.send(from, "bodies", text);
             assertThat(clients.receive(to, "bodies")).isEqualTo(text);
@@ -69,7 +69,7 @@ class SharedBodyTest {
 
     @ParameterizedTest
     @MethodSource("everyDirection")
-    void oneMebibyteOfTextArrivesWhole(Protocol from, Protocol to) throws Exception {
+    void oneMebibyteTextBodyArrivesIntact(Protocol from, Protocol to) throws Exception {
         var text = "0123456789abcdé".repeat(MEBIBYTE / 16);
         assertThat(text.getBytes(StandardCharsets.UTF_8)).hasSize(MEBIBYTE);
 
@@ -79,7 +79,7 @@ class SharedBodyTest {
     }
 
     @Test
-    void bodyThatACoreClientCompressedIsPlainElsewhere() throws Exception {
+    void bodyCompressedByCoreClientIsReadableOverAllProtocols() throws Exception {
         var text = "compressed ".repeat(50_000);
         try (var connection = engine.compressingCore();
                 var session = connection.createSession();
@@ -93,7 +93,7 @@ class SharedBodyTest {
 
     @ParameterizedTest
     @EnumSource(names = {"CORE", "AMQP"})
-    void bytesAreTextOverCmqIfTheyAreUtf8AndElseBase64(Protocol from) throws Exception {
+    void bytesAreTextOverCmqIfUtf8AndBase64Otherwise(Protocol from) throws Exception {
         var seed = TestSeed.get();
         var random = new byte[MEBIBYTE];
         new Random(seed).nextBytes(random);
@@ -114,7 +114,7 @@ class SharedBodyTest {
 
     @ParameterizedTest
     @EnumSource(names = {"CORE", "AMQP"})
-    void bytesArriveAsTheSameBytesAtTheOtherJmsClient(Protocol from) throws Exception {
+    void bytesBodyIsUnchangedBetweenJmsClients(Protocol from) throws Exception {
         var to = from == Protocol.CORE ? Protocol.AMQP : Protocol.CORE;
         for (var length : List.of(0, 5, MEBIBYTE)) {
             var bytes = new byte[length];

@@ -65,7 +65,7 @@ class SharedQueueTest {
 
     @ParameterizedTest
     @EnumSource(names = {"CORE", "AMQP"})
-    void cmqMessageHasAJmsMessageIdAndAJmsMessageHasACmqOne(Protocol protocol) throws Exception {
+    void messageIdsAreAvailableOverBothCmqAndJms(Protocol protocol) throws Exception {
         var queue = queue();
         var id = engine.sendTo(queue, "from cmq", Duration.ZERO);
         var received = clients.receiveJms(protocol, queue, TextMessage.class);
@@ -143,7 +143,7 @@ class SharedQueueTest {
 
     @ParameterizedTest
     @EnumSource(names = {"CORE", "AMQP"})
-    void enqueueTimeIsTheBrokersAndTheTimestampTheSenders(Protocol protocol) throws Exception {
+    void enqueueTimeComesFromBrokerAndTimestampFromProducer(Protocol protocol) throws Exception {
         var queue = queue();
         var before = Instant.now().minusMillis(1);
         clients.send(protocol, queue, "timed");
@@ -157,7 +157,7 @@ class SharedQueueTest {
 
     @ParameterizedTest
     @EnumSource(names = {"CORE", "AMQP"})
-    void propertiesPassBetweenJmsClientsAndOursStayInside(Protocol from) throws Exception {
+    void userPropertiesArePreservedAndInternalOnesAreHidden(Protocol from) throws Exception {
         for (var to : List.of(Protocol.CORE, Protocol.AMQP)) {
             var queue = queue();
             clients.send(from, queue, session -> {
@@ -190,7 +190,7 @@ class SharedQueueTest {
 
     @ParameterizedTest
     @EnumSource(names = {"CORE", "AMQP"})
-    void cmqMessageShowsJmsNoPropertyOfOurs(Protocol protocol) throws Exception {
+    void cmqMessageExposesNoInternalPropertiesToJms(Protocol protocol) throws Exception {
         var queue = queue(Attributes.visibility(SHORT));
         engine.sendTo(queue, "plain", SHORT);
         var received = clients.receiveJms(protocol, queue, TextMessage.class);
@@ -262,7 +262,7 @@ class SharedQueueTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"exclusive=true", "max-consumers=1"})
-    void queueForOneConsumerServesCmqAndThenJms(String parameter) throws Exception {
+    void singleConsumerQueueServesCmqAndJmsInTurn(String parameter) throws Exception {
         var queue = "alone-" + ++queues;
         try (var session = clients.session(Protocol.CORE);
                 var consumer = session.createConsumer(session.createQueue(queue + "?" + parameter))) {
@@ -294,7 +294,7 @@ class SharedQueueTest {
 
     @ParameterizedTest
     @EnumSource(names = {"CORE", "AMQP"})
-    void expiredMessageIsNotHandedOutOverCmq(Protocol protocol) throws Exception {
+    void expiredMessageIsNotDeliveredOverCmq(Protocol protocol) throws Exception {
         var queue = queue();
         clients.send(protocol, queue, session -> session.createTextMessage("brief"), p -> p.setTimeToLive(100));
         await().pollDelay(Duration.ofMillis(150)).until(() -> true);
@@ -310,7 +310,7 @@ class SharedQueueTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void consumersOfAllThreeProtocolsShareAQueueWithoutLossOrDoubleDelivery(boolean grouped) throws Exception {
+    void consumersOfAllProtocolsShareQueueWithoutLossOrDuplicates(boolean grouped) throws Exception {
         var queue = queue();
         var total = 300;
         var got = new ConcurrentLinkedQueue<String>();

@@ -88,7 +88,7 @@ class SharedTopicTest {
 
     @ParameterizedTest
     @EnumSource
-    void whoeverPublishesReachesEverySubscriber(Protocol protocol) throws Exception {
+    void publishOverAnyProtocolReachesEverySubscriber(Protocol protocol) throws Exception {
         var name = "shared-" + protocol;
         topics.create(name);
         engine.create("sink-" + protocol, QueueAttributes.DEFAULT);
@@ -114,7 +114,7 @@ class SharedTopicTest {
 
     @ParameterizedTest
     @EnumSource
-    void queueAndTopicOfOneNameKeepApart(Protocol protocol) throws Exception {
+    void queueAndTopicWithSameNameStaySeparate(Protocol protocol) throws Exception {
         var name = "both-" + protocol;
         engine.create(name, QueueAttributes.DEFAULT);
         engine.create("copies-" + protocol, QueueAttributes.DEFAULT);
@@ -134,7 +134,7 @@ class SharedTopicTest {
     }
 
     @Test
-    void whatQueuesAloneHaveTakenIsNoDeadLetter() throws Exception {
+    void messageRoutedOnlyToQueueSubscriptionsIsNotDeadLettered() throws Exception {
         topics.create("taken");
         engine.create("copies", QueueAttributes.DEFAULT);
         topics.subscribe("taken", "a", "copies");
@@ -152,7 +152,7 @@ class SharedTopicTest {
      * not.
      */
     @Test
-    void publisherWithoutJmsReachesSubscriptions() throws Exception {
+    void plainAmqpPublisherReachesSubscriptions() throws Exception {
         engine.create("plain", QueueAttributes.DEFAULT);
         engine.create("plain-copies", QueueAttributes.DEFAULT);
         topics.create("plain");
@@ -171,7 +171,7 @@ class SharedTopicTest {
 
     @ParameterizedTest
     @EnumSource
-    void fullQueueRefusesThePublishAndIsNamed(Protocol protocol) throws Exception {
+    void fullQueueRejectsPublishAndErrorNamesTheQueue(Protocol protocol) throws Exception {
         var name = "filling-" + protocol;
         topics.create(name);
         engine.create("room-" + protocol, QueueAttributes.DEFAULT);
@@ -189,7 +189,7 @@ class SharedTopicTest {
     }
 
     @Test
-    void batchIsPublishedAsAWholeOrNotAtAll() throws Exception {
+    void batchIsPublishedAtomically() throws Exception {
         topics.create("batches");
         engine.create("narrow", Attributes.maxMessages(1));
         engine.create("wide", QueueAttributes.DEFAULT);
@@ -209,7 +209,7 @@ class SharedTopicTest {
     }
 
     @Test
-    void transactionOfJmsPublishesAllOrNothing() throws Exception {
+    void jmsTransactionPublishesAtomically() throws Exception {
         topics.create("transacted");
         engine.create("committed", QueueAttributes.DEFAULT);
         topics.subscribe("transacted", "a", "committed");
@@ -226,7 +226,7 @@ class SharedTopicTest {
 
     @ParameterizedTest
     @EnumSource(names = {"CORE", "AMQP"})
-    void oneIdInTwoTopicsIsTwoMessages(Protocol protocol) throws Exception {
+    void sameDuplicateIdInTwoTopicsYieldsTwoMessages(Protocol protocol) throws Exception {
         var sink = "twice-" + protocol;
         engine.create(sink, QueueAttributes.DEFAULT);
         for (var topic : new String[] {"left-", "right-"}) {
@@ -244,7 +244,7 @@ class SharedTopicTest {
     }
 
     @Test
-    void subscriptionEndsWithItsQueueButNotWhenArtemisTakesAnUnusedOneAway() throws Exception {
+    void subscriptionIsDeletedWithItsQueueUnlessQueueIsAutoDeleted() throws Exception {
         var topic = topics.create("sources").name();
         engine.create("deleted", QueueAttributes.DEFAULT);
         clients.send(Protocol.CORE, "unused", "makes the queue");
@@ -268,7 +268,7 @@ class SharedTopicTest {
     }
 
     @Test
-    void deletionOfOneLeavesTheOtherOfItsName() throws Exception {
+    void queueAndTopicWithSameNameAreDeletedIndependently() throws Exception {
         engine.create("twins", QueueAttributes.DEFAULT);
         var topic = topics.create("twins");
         engine.sendTo("twins", "kept", Duration.ZERO);
@@ -304,7 +304,7 @@ class SharedTopicTest {
     /** Tests messages that are sent as non-persistent, which is the default in AMQP. */
     @ParameterizedTest
     @EnumSource(names = {"CORE", "AMQP"})
-    void whatWasNotSentAsPersistentIsKeptForCmqAllTheSame(Protocol protocol) throws Exception {
+    void nonPersistentMessageIsStoredDurablyForCmqSubscriptions(Protocol protocol) throws Exception {
         var name = "light-" + protocol;
         topics.create(name);
         engine.create("stored-" + protocol, Attributes.maxMessageBytes(1 << 20));
@@ -328,7 +328,7 @@ class SharedTopicTest {
     }
 
     @Test
-    void publishThatReachesNobodyIsRefused() {
+    void publishWithoutMatchingSubscriberIsRejected() {
         topics.create("void");
         assertThatThrownBy(() -> topics.publish("void", "text")).hasMessageContaining("topic has no subscription");
 

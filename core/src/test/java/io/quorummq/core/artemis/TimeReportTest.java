@@ -32,7 +32,7 @@ final class TimeReportTest {
     }
 
     @Test
-    void delayedMessagesStandInTheirHorizonsOverARestart() {
+    void delayHorizonCountsSurviveRestart() {
         try (var engine = engine()) {
             engine.create();
             assertThat(engine.counts(ORDERS).nextDelayed()).isEmpty();
@@ -63,7 +63,7 @@ final class TimeReportTest {
     }
 
     @Test
-    void theNextMessageIsKnownWhileItsBucketIsBeingRead() {
+    void nextDueTimeIsKnownWhileBucketIsBeingRead() {
         try (var engine = engine()) {
             engine.create();
             engine.sendTo(ORDERS, "soon", Duration.ofMinutes(30));

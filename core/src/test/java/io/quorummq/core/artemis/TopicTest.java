@@ -49,7 +49,7 @@ class TopicTest {
     }
 
     @Test
-    void queuesGetCopiesOfWhatTheirTagsMatch() {
+    void queuesReceiveCopiesOfMessagesWithMatchingTags() {
         topics.create("news");
         for (var queue : new String[] {"all", "sport", "politics"}) {
             engine.create(queue, QueueAttributes.DEFAULT);
@@ -67,7 +67,7 @@ class TopicTest {
     }
 
     @Test
-    void encodedKeysQueueStrategiesAndUnusualHostsAreStoredFromFeatureLevelFour() {
+    void newSubscriptionSettingsAreStoredOnlyFromFeatureLevelFour() {
         topics.create("levels");
         engine.create("levels-queue", QueueAttributes.DEFAULT);
         var queue = new Target.OfQueue(new QueueName("levels-queue"), RetryPolicy.BACKOFF_RETRY);
@@ -108,7 +108,7 @@ class TopicTest {
     }
 
     @Test
-    void whatIsToBePushedWaitsInItsSubscription() throws Exception {
+    void pendingPushWaitsInItsSubscription() throws Exception {
         topics.create("alerts");
         var pushed = topics.subscribeHttp("alerts", "hook");
 
@@ -119,7 +119,7 @@ class TopicTest {
     }
 
     @Test
-    void subscriptionsOutliveARestart() throws Exception {
+    void subscriptionsSurviveRestart() throws Exception {
         topics.create("lasting");
         engine.create("kept", QueueAttributes.DEFAULT);
         topics.subscribe("lasting", "to-queue", "kept", "a");
@@ -138,7 +138,7 @@ class TopicTest {
     }
 
     @Test
-    void whatACrashLeavesIsWhatWasAnswered(@TempDir Path crashed) throws Exception {
+    void confirmedChangesSurviveCrash(@TempDir Path crashed) throws Exception {
         var topic = topics.create("crash").name();
         engine.create("survivor", QueueAttributes.DEFAULT);
         topics.subscribe("crash", "to-queue", "survivor", "a");
@@ -176,7 +176,7 @@ class TopicTest {
     }
 
     @Test
-    void thereAreNoTopicsWhileAnOlderNodeMayLead() throws Exception {
+    void topicsAreRejectedWhileOlderNodeCanBecomeLeader() throws Exception {
         try (var subscriber = engine.core()) {
             var session = subscriber.createSession();
             session.createConsumer(session.createTopic("mixed"));
@@ -193,7 +193,7 @@ class TopicTest {
     }
 
     @Test
-    void topicIsThereUntilItIsDeleted() {
+    void topicExistsUntilItIsDeleted() {
         var topic = topics.create("short");
         assertThat(topics.domain().get(new TopicName("SHORT"))).isEqualTo(topic);
         var subscription = topics.subscribeHttp("short", "hook");

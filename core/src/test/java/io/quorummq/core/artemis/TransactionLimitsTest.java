@@ -31,7 +31,7 @@ final class TransactionLimitsTest {
 
     @ParameterizedTest
     @CsvSource({"CORE", "AMQP"})
-    void aTransactionThatIsTooLargeIsRolledBackBeforeItsClientEndsIt(Protocol protocol) throws Exception {
+    void oversizedTransactionIsRolledBackBeforeClientEndsIt(Protocol protocol) throws Exception {
         try (var engine = TestEngine.limited(home, "transaction-bytes-max=100000");
                 var clients = new Clients(engine)) {
             engine.create();
@@ -53,7 +53,7 @@ final class TransactionLimitsTest {
     }
 
     @Test
-    void aTransactionIsPagedSoThatItCanBeLargerThanItsMemory() throws Exception {
+    void transactionIsPagedSoItCanExceedItsMemoryLimit() throws Exception {
         try (var engine = TestEngine.limited(home, "transaction-bytes-max=200000");
                 var clients = new Clients(engine)) {
             engine.create();
@@ -68,7 +68,7 @@ final class TransactionLimitsTest {
 
     @ParameterizedTest
     @CsvSource({"CORE", "AMQP"})
-    void tooManyAcknowledgementsAreRolledBackAndEveryMessageIsDeliveredAgain(Protocol protocol) throws Exception {
+    void tooManyAcknowledgementsAreRolledBackAndRedelivered(Protocol protocol) throws Exception {
         var bodies = IntStream.range(0, 60).mapToObj(String::valueOf).toArray(String[]::new);
         try (var engine = TestEngine.limited(home, "transaction-bytes-max=10000")) {
             engine.create();
@@ -90,7 +90,7 @@ final class TransactionLimitsTest {
     }
 
     @Test
-    void whenAllMemoryIsUsedTheLargestTransactionFails() throws Exception {
+    void largestTransactionFailsWhenMemoryIsExhausted() throws Exception {
         try (var engine = TestEngine.limited(
                         home, "broker-transaction-bytes-max=100000", "transaction-bytes-max=100000");
                 var clients = new Clients(engine)) {
@@ -111,7 +111,7 @@ final class TransactionLimitsTest {
 
     @ParameterizedTest
     @CsvSource({"CORE", "AMQP"})
-    void oneTransactionTooManyFails(Protocol protocol) throws Exception {
+    void transactionBeyondCountLimitFails(Protocol protocol) throws Exception {
         try (var engine = TestEngine.limited(home, "transactions-max=1", "connection-transactions-max=9");
                 var clients = new Clients(engine)) {
             var first = clients.session(Protocol.CORE, Session.SESSION_TRANSACTED);
@@ -128,7 +128,7 @@ final class TransactionLimitsTest {
     }
 
     @Test
-    void aPreparedBranchCountsEvenAfterARestartAndIsNeverRolledBack() throws Exception {
+    void preparedBranchCountsAfterRestartAndIsNeverRolledBack() throws Exception {
         try (var engine = TestEngine.limited(
                 home, "broker-transaction-bytes-max=100000", "transactions-max=2", "connection-transactions-max=9")) {
             engine.create();

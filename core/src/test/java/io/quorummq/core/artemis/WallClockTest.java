@@ -16,7 +16,7 @@ final class WallClockTest {
     private static final Duration HOUR = Duration.ofHours(1);
 
     @Test
-    void aDelayHoldsOverARestartThoughTheWallClockSaysThatItIsOver(@TempDir Path home) throws Exception {
+    void delaySurvivesRestartWhenWallClockIsAhead(@TempDir Path home) throws Exception {
         var behind = Clock.offset(Clock.systemUTC(), HOUR.negated());
         try (var engine = TestEngine.by(behind, home)) {
             engine.create("delayed", QueueAttributes.DEFAULT);

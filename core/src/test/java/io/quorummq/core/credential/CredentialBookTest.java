@@ -14,7 +14,7 @@ final class CredentialBookTest {
     private final CredentialBook book = new CredentialBook("the cluster's credentials", "# people\nAKIDbob keyOfBob\n");
 
     @Test
-    void anotherTextIsInForceAtOnceAndKeepsComments() {
+    void replacedTextAppliesImmediatelyAndKeepsComments() {
         book.replaceBy(book.with(ANNE));
 
         assertThat(book.find("AKIDanne")).contains(ANNE);
@@ -22,7 +22,7 @@ final class CredentialBookTest {
     }
 
     @Test
-    void whoeverIsGoneOrHasAnotherKeyIsToldOnce() {
+    void removedOrRekeyedCredentialIsReportedOnce() {
         var gone = new ArrayList<String>();
         book.onRemoved(gone::add);
         book.replaceBy(book.with(ANNE));
@@ -35,7 +35,7 @@ final class CredentialBookTest {
     }
 
     @Test
-    void whoeverLosesARoleOrAKeyIsToldAndNobodyElse() {
+    void onlyCredentialsThatLoseRoleOrKeyAreReported() {
         var told = new ArrayList<String>();
         book.onRemoved(told::add);
         book.replaceBy("""
@@ -63,7 +63,7 @@ final class CredentialBookTest {
     }
 
     @Test
-    void aMalformedTextIsRefusedAndTheOldOneStays() {
+    void malformedTextIsRejectedAndOldTextIsKept() {
         assertThatThrownBy(() -> book.replaceBy("AKIDanne\n"))
                 .isInstanceOf(CredentialException.class)
                 .hasMessageContaining("line 1");
@@ -72,7 +72,7 @@ final class CredentialBookTest {
     }
 
     @Test
-    void whatExistsIsNotAddedAndWhatDoesNotIsNotRemoved() {
+    void rejectsAddingExistingIdAndRemovingUnknownId() {
         assertThatThrownBy(() -> book.with(new Credential("AKIDbob", "another")))
                 .isInstanceOf(CredentialException.class)
                 .hasMessageContaining("AKIDbob");

@@ -30,7 +30,7 @@ final class CredentialFileTest {
     private final AtomicLong nanoTime = new AtomicLong();
 
     @Test
-    void aNewFileHoldsItsCredentialAndIsForTheOwnerAlone() throws IOException {
+    void newFileContainsCredentialAndIsOwnerOnly() throws IOException {
         var credentials = create();
 
         assertThat(credentials.find("AKIDfirst")).contains(FIRST);
@@ -40,7 +40,7 @@ final class CredentialFileTest {
     }
 
     @Test
-    void anExistingFileIsNotOverwritten() {
+    void existingFileIsNotOverwritten() {
         create();
 
         assertThatThrownBy(this::create)
@@ -50,7 +50,7 @@ final class CredentialFileTest {
     }
 
     @Test
-    void whatIsAddedIsFoundAtOnceAndAfterReopening() throws IOException {
+    void addedCredentialIsFoundImmediatelyAndAfterReopening() throws IOException {
         var credentials = create();
 
         credentials.add(SECOND);
@@ -76,7 +76,7 @@ final class CredentialFileTest {
     }
 
     @Test
-    void duplicatesAndUnknownIdsAreRefusedAndChangeNothing() throws IOException {
+    void duplicateAndUnknownIdsAreRejectedWithoutChanges() throws IOException {
         var credentials = create();
         var before = Files.readString(file());
 
@@ -99,7 +99,7 @@ final class CredentialFileTest {
             AKIDone kéy                      | line 2: the secretKey of AKIDone is not allowed
             AKIDzero key                     | line 2: secretId AKIDzero appears twice
             """)
-    void aMalformedLineRefusesTheStartAndIsNamed(String line, String refusal) throws IOException {
+    void malformedLineFailsOpenAndIsNamedInError(String line, String refusal) throws IOException {
         Files.writeString(file(), "AKIDzero key\n" + line + "\n");
 
         assertThatThrownBy(this::open)
@@ -109,7 +109,7 @@ final class CredentialFileTest {
     }
 
     @Test
-    void aMissingFileAndOneThatIsNotTextAreRefused() throws IOException {
+    void missingOrUndecodableFileIsRejected() throws IOException {
         assertThatThrownBy(this::open).isInstanceOf(CredentialException.class).hasMessageContaining("does not exist");
 
         Files.write(file(), new byte[] {(byte) 0xff, 0, (byte) 0xfe});
@@ -117,7 +117,7 @@ final class CredentialFileTest {
     }
 
     @Test
-    void aChangeByAnotherProcessIsNoticedWithinTheLookTime() {
+    void changeByAnotherProcessIsNoticedWithinCheckInterval() {
         var credentials = create();
 
         open().add(SECOND);
@@ -128,7 +128,7 @@ final class CredentialFileTest {
     }
 
     @Test
-    void aBrokenFileWhileRunningLeavesTheLastGoodContentInForce() throws IOException {
+    void lastValidContentStaysInEffectWhenFileBreaks() throws IOException {
         var credentials = create();
 
         Files.writeString(file(), "broken\n");
@@ -140,7 +140,7 @@ final class CredentialFileTest {
     }
 
     @Test
-    void aBrokenFileIsNotWrittenOver() throws IOException {
+    void malformedFileIsNotOverwritten() throws IOException {
         var credentials = create();
         Files.writeString(file(), "broken\n");
 
@@ -151,7 +151,7 @@ final class CredentialFileTest {
     }
 
     @Test
-    void pollTellsOfRemovedAndChangedCredentialsOnce() throws IOException {
+    void pollReportsRemovedAndChangedCredentialsOnce() throws IOException {
         var credentials = create();
         credentials.add(SECOND);
         var removed = new ArrayList<String>();
@@ -172,7 +172,7 @@ final class CredentialFileTest {
     }
 
     @Test
-    void aSecondWriterIsTurnedAway() throws IOException {
+    void secondWriterIsRejected() throws IOException {
         var credentials = create();
         var lockFile = directory.resolve("credentials.lock");
         try (var channel = FileChannel.open(lockFile, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
@@ -187,7 +187,7 @@ final class CredentialFileTest {
     }
 
     @Test
-    void manyThreadsLoseNoChange() {
+    void concurrentChangesAreNotLost() {
         var credentials = create();
         var threads = Executors.newFixedThreadPool(4);
         try {

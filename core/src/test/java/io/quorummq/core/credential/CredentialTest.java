@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 final class CredentialTest {
     @Test
-    void theKeyIsNeverShown() {
+    void toStringOmitsKey() {
         assertThat(new Credential("AKIDone", "hush-hush").toString())
                 .contains("AKIDone")
                 .doesNotContain("hush");
@@ -39,7 +39,7 @@ final class CredentialTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", " ", "a b", "#a", "a:b", "a\nb", "-a", "ü"})
-    void anIdThatCannotBeStoredIsRefused(String secretId) {
+    void rejectsIdThatCannotBeStored(String secretId) {
         assertThatThrownBy(() -> new Credential(secretId, "k"))
                 .isInstanceOf(CredentialException.class)
                 .hasMessageContaining("secretId")
@@ -48,7 +48,7 @@ final class CredentialTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "se cret", "secret\n", "sécret"})
-    void aKeyThatCannotBeStoredIsRefusedWithoutBeingShown(String secretKey) {
+    void rejectsInvalidKeyWithoutRevealingIt(String secretKey) {
         assertThatThrownBy(() -> new Credential("AKIDone", secretKey))
                 .isInstanceOf(CredentialException.class)
                 .hasMessageContaining("secretKey of AKIDone")

@@ -33,7 +33,7 @@ final class HttpSignatureTest {
 
     @ParameterizedTest
     @MethodSource("vectors")
-    void whatRealClientsSentIsAccepted(SignatureVector vector) {
+    void acceptsSignaturesOfRealClients(SignatureVector vector) {
         var credential = new Credential("AKIDany", vector.secretKey());
 
         assertThat(signature.verify(credential, vector.request(), List.of(vector.path())))
@@ -44,7 +44,7 @@ final class HttpSignatureTest {
 
     @ParameterizedTest
     @MethodSource("vectors")
-    void theStringToSignIsTheOneThatRealClientsBuilt(SignatureVector vector) {
+    void stringToSignMatchesRealClients(SignatureVector vector) {
         var leftOut = vector.name().startsWith("php-post-at-value")
                 ? SignedRequest.LeftOut.AT_VALUES
                 : SignedRequest.LeftOut.NOTHING;
@@ -53,7 +53,7 @@ final class HttpSignatureTest {
     }
 
     @Test
-    void whatIsSignedHereIsAcceptedHere() {
+    void signedRequestPassesVerification() {
         var parameters = parameters("HmacSHA256", "msgBody", "héllo &=+% 中文 😀\tx\ny_z");
 
         sign("POST", parameters);
@@ -79,7 +79,7 @@ final class HttpSignatureTest {
             signature empty               | POST   | 127.0.0.1:18080  | Signature=                | false
             signature not base64          | POST   | 127.0.0.1:18080  | Signature=中文             | false
             """)
-    void whatWasChangedAfterSigningIsRefused(
+    void rejectsRequestModifiedAfterSigning(
             String change, String method, String host, String changedParameter, boolean accepted) {
         var parameters = parameters("HmacSHA256", "msgBody", "hello");
         sign("POST", parameters);
@@ -90,7 +90,7 @@ final class HttpSignatureTest {
     }
 
     @Test
-    void eachKeyOfACredentialIsGood() {
+    void acceptsEitherKeyOfCredential() {
         var parameters = parameters("HmacSHA256", "msgBody", "hello");
         sign("POST", parameters);
         var request = new SignedRequest("POST", HOST, parameters);
@@ -102,7 +102,7 @@ final class HttpSignatureTest {
     }
 
     @Test
-    void aRemovedParameterOrSignatureIsRefused() {
+    void rejectsRequestWithRemovedParameterOrSignature() {
         var parameters = parameters("HmacSHA256", "msgBody", "hello");
         sign("POST", parameters);
 
@@ -125,7 +125,7 @@ final class HttpSignatureTest {
             GET,  '',    true
             POST, ' ',   false
             """)
-    void onlyValuesThatSdksLeaveOutMayStayUnsigned(String method, String value, boolean accepted) {
+    void onlyValuesThatSdksOmitMayBeUnsigned(String method, String value, boolean accepted) {
         var parameters = parameters("HmacSHA1");
         sign(method, parameters);
 
@@ -141,7 +141,7 @@ final class HttpSignatureTest {
             GET,  ''
             POST, ''
             """)
-    void theSameValuesMayBeSigned(String method, String value) {
+    void valuesThatSdksOmitMayAlsoBeSigned(String method, String value) {
         var parameters = parameters("HmacSHA1", "msgBody", value);
 
         sign(method, parameters);
@@ -150,7 +150,7 @@ final class HttpSignatureTest {
     }
 
     @Test
-    void anUnderscoreIsADotInKeysAndStaysInValues() {
+    void underscoreBecomesDotInKeysButNotInValues() {
         var request = new SignedRequest("POST", HOST, Map.of("my_key_1", "a_b", "my.key", "c_d"));
 
         assertThat(request.textToSign("/", SignedRequest.LeftOut.NOTHING))
@@ -158,7 +158,7 @@ final class HttpSignatureTest {
     }
 
     @Test
-    void keysAreInByteOrderBeyondTheBasicPlaneToo() {
+    void keysAreSortedInByteOrderIncludingSupplementaryCharacters() {
         var parameters = Map.of("b", "1", "B", "2", "b.10", "3", "b.2", "4", "\uffee", "5", "😀", "6");
 
         assertThat(new SignedRequest("GET", "h", parameters).textToSign("/", SignedRequest.LeftOut.NOTHING))
@@ -166,7 +166,7 @@ final class HttpSignatureTest {
     }
 
     @Test
-    void anyOfTheCandidatePathsMayBeTheSignedOne() {
+    void acceptsSignatureForAnyCandidatePath() {
         var parameters = parameters("HmacSHA1", "msgBody", "hello");
         sign("GET", parameters);
         var request = new SignedRequest("GET", HOST, parameters);
@@ -178,7 +178,7 @@ final class HttpSignatureTest {
     }
 
     @Test
-    void threadsAndCredentialsThatAlternateDoNotDisturbEachOther() {
+    void concurrentThreadsAndAlternatingCredentialsDoNotInterfere() {
         var threads = Executors.newFixedThreadPool(4);
         try {
             var checks = IntStream.range(0, 400)

@@ -29,14 +29,14 @@ final class SignatureMistakeTest {
         "POST, broker:8080, /,             with the path /",
         "POST, broker:8080, '',            without the path"
     })
-    void aRightKeyAndAnotherTextAreToldApartFromAWrongKey(String method, String host, String path, String mistake) {
+    void distinguishesWrongStringToSignFromWrongKey(String method, String host, String path, String mistake) {
         sign(CREDENTIAL, method, host, path);
 
         assertThat(explained()).startsWith("the key is correct, but the request was signed " + mistake + ";");
     }
 
     @Test
-    void anotherHashThanTheRequestSaysIsNamed() {
+    void reportsMismatchedSignatureMethod() {
         parameters.put("SignatureMethod", "HmacSHA256");
         var text = new SignedRequest("POST", "broker:8080", parameters).textToSign(PATH, SignedRequest.LeftOut.NOTHING);
         // Signs with SHA-1 regardless of the parameter.
@@ -46,7 +46,7 @@ final class SignatureMistakeTest {
     }
 
     @Test
-    void whatWasToBeSignedIsToldWithoutKeyAndBody() {
+    void reportsExpectedStringToSignWithoutKeyAndBody() {
         sign(new Credential("AKIDone", "another-key"), "POST", "broker:8080", PATH);
 
         assertThat(explained())

@@ -16,7 +16,7 @@ final class DelayIndexTest {
     private final DelayIndex index = new DelayIndex();
 
     @Test
-    void countsPerQueueAndInAll() {
+    void countsPerQueueAndInTotal() {
         index.add(MINUTE, List.of(1L, 2L), NOW + 60_000);
         index.add(DAY, List.of(1L), NOW + 90L * 86_400_000);
 
@@ -45,7 +45,7 @@ final class DelayIndexTest {
     }
 
     @Test
-    void whatStaysInAVisitedBucketIsRememberedAndWhatCameMeanwhileToo() {
+    void firstDueTimeCoversRemainingAndNewMessagesAfterScan() {
         index.add(MINUTE, List.of(1L), NOW + 60_000);
         index.add(MINUTE, List.of(1L), NOW + 70_000);
         index.visited(MINUTE);
@@ -60,7 +60,7 @@ final class DelayIndexTest {
     }
 
     @Test
-    void whatIsCountedIsNotTakenToStay() {
+    void countingMessageDoesNotMarkItAsRemaining() {
         index.count(DAY, List.of(1L), NOW + 60_000);
         index.count(DAY, List.of(1L), NOW + 90L * 86_400_000);
 
@@ -73,7 +73,7 @@ final class DelayIndexTest {
     }
 
     @Test
-    void aClearedQueueCountsNothingButItsMessagesStillTakeTheirPlaces() {
+    void clearedQueueCountsZeroButItsMessagesStillOccupyBuckets() {
         index.add(MINUTE, List.of(1L, 2L), NOW + 60_000);
 
         assertThat(index.clear(1)).containsExactly(MINUTE);
@@ -87,7 +87,7 @@ final class DelayIndexTest {
     }
 
     @Test
-    void aBucketThatIsCountedAnewIsForgottenFirst() {
+    void resetClearsCountsOfOneBucket() {
         index.add(MINUTE, List.of(1L), NOW + 60_000);
         index.add(DAY, List.of(1L), NOW + 90L * 86_400_000);
 

@@ -13,7 +13,7 @@ final class WheelOrderTest {
     private static final long NOW = Instant.parse("2026-11-28T23:59:30Z").toEpochMilli();
 
     @Test
-    void whatBecameDueDuringAFailoverComesBeforeWhatIsDueInAnHour() {
+    void bucketsOverdueAfterFailoverSortBeforeFutureOnes() {
         var buckets = LongStream.of(
                         -Duration.ofMinutes(5).toMillis(),
                         -Duration.ofMinutes(1).toMillis(),
@@ -29,7 +29,7 @@ final class WheelOrderTest {
     }
 
     @Test
-    void coarseBucketsAreLookedAtAfterFineOnes() {
+    void coarseBucketsSortAfterFineOnes() {
         var yesterday = Wheel.place(
                 NOW - Duration.ofDays(1).toMillis(), NOW - Duration.ofDays(30).toMillis());
         var inAYear = Wheel.place(NOW + Duration.ofDays(365).toMillis(), NOW);

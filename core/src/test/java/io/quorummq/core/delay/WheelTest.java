@@ -25,7 +25,7 @@ final class WheelTest {
         "P90D, day",
         "P366D, day",
     })
-    void aMessageWaitsInTheRingOfItsDistance(Duration delay, String ring) {
+    void ringIsChosenByDelay(Duration delay, String ring) {
         var bucket = Wheel.place(NOON + delay.toMillis(), NOON);
 
         assertThat(bucket.ring().name()).isEqualTo(ring);
@@ -35,13 +35,13 @@ final class WheelTest {
 
     @ParameterizedTest
     @CsvSource({"minute", "minute.", "minute.-1", "minute.01", "minute.90", "hour.28", "day.384", "week.1", "day.1.2"})
-    void whatIsNoBucketHasNone(String name) {
+    void invalidNameHasNoBucket(String name) {
         assertThat(Wheel.bucket(name)).isEmpty();
     }
 
     /** Checks the guarantees that the code that moves messages relies on, for random times and delays. */
     @Test
-    void everyMessageGoesDownRingByRingAndIsLookedAtInTime() {
+    void everyMessageMovesToFinerRingsAndIsScannedInTime() {
         var seed = TestSeed.get();
         var random = new Random(seed);
         for (var i = 0; i < 20_000; i++) {

@@ -15,7 +15,7 @@ final class FileFailureTest {
     private Path directory = Path.of("");
 
     @Test
-    void aRefusalOfTheFileSystemHasPathAndReason() throws IOException {
+    void fileSystemErrorIncludesPathAndReason() throws IOException {
         var missing = directory.resolve("missing");
         var file = Files.createFile(directory.resolve("file"));
 

@@ -17,7 +17,7 @@ final class OwnerOnlyTest {
     private Path directory = Path.of("");
 
     @Test
-    void whatIsMadeOnlyItsOwnerCanOpen() throws IOException {
+    void createdFilesAreAccessibleOnlyToOwner() throws IOException {
         var made = directory.resolve("above").resolve("made");
         OwnerOnly.makeDirectory(made);
         OwnerOnly.makeFile(made.resolve("secret"));
@@ -27,7 +27,7 @@ final class OwnerOnlyTest {
     }
 
     @Test
-    void whatExistsStaysAsItIs() throws IOException {
+    void existingFilesAreLeftUnchanged() throws IOException {
         var file = Files.writeString(directory.resolve("file"), "old");
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r-----"));
 

@@ -25,7 +25,7 @@ final class TextFileTest {
         "UTF-8, key=Grüße 队列", "UTF-8, \uFEFFkey=Grüße 队列", "UTF-16LE, \uFEFFkey=Grüße 队列",
         "UTF-16BE, \uFEFFkey=Grüße 队列", "UTF-16LE, key=Grüße 队列", "UTF-16BE, key=Grüße 队列"
     })
-    void textIsReadAsItWasSaved(String encoding, String saved) throws IOException {
+    void textIsDecodedInItsSavedEncoding(String encoding, String saved) throws IOException {
         var file = Files.write(directory.resolve("file"), saved.getBytes(Charset.forName(encoding)));
 
         assertThat(TextFile.read(file)).isEqualTo("key=Grüße 队列");
@@ -33,7 +33,7 @@ final class TextFileTest {
 
     @ParameterizedTest
     @CsvSource({"GB18030, GB18030", "windows-1252, windows-1252", "UTF-8, utf-8", "UTF-8, UTF-16", "UTF-8, no-such"})
-    void anXmlFileMaySayItsEncoding(String encoding, String declared) throws IOException {
+    void xmlFileMayDeclareItsEncoding(String encoding, String declared) throws IOException {
         var text = "<?xml version=\"1.0\" encoding=\"" + declared + "\"?><name>Grüße</name>";
         var file = Files.write(directory.resolve("file.xml"), text.getBytes(Charset.forName(encoding)));
 
@@ -41,14 +41,14 @@ final class TextFileTest {
     }
 
     @Test
-    void blankLinesBeforeTheDeclarationOfAnXmlFileKeepTheNumbersOfItsLines() throws IOException {
+    void blankLinesBeforeXmlDeclarationPreserveLineNumbers() throws IOException {
         var file = Files.writeString(directory.resolve("file.xml"), "\r\n<?xml version='1.0'?>\n<a/>");
 
         assertThat(XmlFile.read(file)).isEqualTo("\r\n                     \n<a/>");
     }
 
     @Test
-    void whatIsNoTextNamesItsLine() throws IOException {
+    void decodingErrorNamesTheLine() throws IOException {
         var file = Files.write(directory.resolve("file"), "one\ntwo\nGrüße\n".getBytes(ISO_8859_1));
 
         assertThatThrownBy(() -> TextFile.read(file))
@@ -57,7 +57,7 @@ final class TextFileTest {
     }
 
     @Test
-    void anEmptyFileIsAnEmptyText() throws IOException {
+    void emptyFileDecodesToEmptyString() throws IOException {
         assertThat(TextFile.decode(new byte[0])).isEmpty();
     }
 }

@@ -30,13 +30,13 @@ final class DefaultLimitsTest {
             TRANSACTION_BYTES,           transaction-bytes-max,           20000000
             BROKER_TRANSACTION_BYTES,    broker-transaction-bytes-max,    30000000
             """)
-    void aSmallHeapHasRoomForAThousandClientsAndEveryLimitCanBeSet(Limit limit, String key, long atLeast) {
+    void smallHeapSupportsThousandClientsAndEveryLimitIsConfigurable(Limit limit, String key, long atLeast) {
         assertThat(read(Map.of()).max(limit)).isBetween(atLeast, 2 * atLeast);
         assertThat(read(Map.of(key, "7")).max(limit)).isEqualTo(7);
     }
 
     @Test
-    void theLimitOfAConnectionFollowsThatOfTheBroker() {
+    void perConnectionLimitIsDerivedFromBrokerLimit() {
         assertThat(read(Map.of("links-max", "90")).max(Limit.CONNECTION_LINKS)).isEqualTo(30);
     }
 

@@ -14,7 +14,7 @@ final class MemoryAlarmTest {
     private final MemoryAlarm alarm = new MemoryAlarm(MemoryAlarmSettings.DEFAULT, BUDGET, () -> nanos);
 
     @Test
-    void anEstimateOnlyAsksForAMeasurement() {
+    void highEstimateOnlyRequestsMeasurement() {
         alarm.estimated(99);
 
         assertThat(alarm.state()).isEqualTo(State.CLEAR);

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class QueueNameTest {
     @ParameterizedTest
     @ValueSource(strings = {"a", "Z9", "a-b_c", "a123456789012345678901234567890123456789012345678901234567890123"})
-    void cmqsGrammarIsTaken(String name) {
+    void acceptsNamesInCmqGrammar(String name) {
         assertThat(new QueueName(name).value()).isEqualTo(name);
     }
 
@@ -31,7 +31,7 @@ final class QueueNameTest {
                 "a\n",
                 "a1234567890123456789012345678901234567890123456789012345678901234"
             })
-    void allElseIsRefusedInCmqsWords(String name) {
+    void rejectsOtherNamesWithCmqError(String name) {
         assertThat(QueueName.isValid(name)).isFalse();
         assertThatThrownBy(() -> new QueueName(name)).isInstanceOfSatisfying(CmqException.class, e -> {
             assertThat(e.error()).isEqualTo(CmqError.QUEUE_NAME_FORMAT);
@@ -40,7 +40,7 @@ final class QueueNameTest {
     }
 
     @Test
-    void caseIsKeptButDoesNotTellNamesApart() {
+    void caseIsPreservedButIgnoredWhenMatching() {
         var upper = new QueueName("ORDERS");
         var lower = new QueueName("orders");
 

@@ -26,7 +26,7 @@ final class AttributeChangesTest {
         MAX_MESSAGE_BYTES  | maxMsgSize          | 1024    | 1048576
         RETENTION          | msgRetentionSeconds | 30      | 1296000
         """)
-    void bothEndsOfEachRangeAreTakenAndNothingBeyond(Attribute attribute, String parameter, long min, long max) {
+    void acceptsRangeBoundsAndRejectsValuesBeyond(Attribute attribute, String parameter, long min, long max) {
         assertThat(attribute.parameter()).isEqualTo(parameter);
         for (var value : new long[] {min, max}) {
             var changed =
@@ -38,7 +38,7 @@ final class AttributeChangesTest {
     }
 
     @Test
-    void onlyWhatIsGivenChanges() {
+    void changesOnlyGivenAttributes() {
         var changed = AttributeChanges.none()
                 .with(Attribute.VISIBILITY_TIMEOUT, 5)
                 .applyTo(QueueAttributes.DEFAULT, Limits.DEFAULT);
@@ -47,7 +47,7 @@ final class AttributeChangesTest {
     }
 
     @Test
-    void rewindingReachesNoFurtherBackThanTheRetentionWhicheverOfTheTwoChanges() {
+    void rewindTimeCannotExceedRetentionWhicheverChanges() {
         var rewind = AttributeChanges.none().with(Attribute.REWIND, 1000).with(Attribute.RETENTION, 1000);
         var rewinding = rewind.applyTo(QueueAttributes.DEFAULT, Limits.DEFAULT);
 
@@ -61,7 +61,7 @@ final class AttributeChangesTest {
     }
 
     @Test
-    void deadLetterNumbersHaveRangesAndAgeStaysBelowTheRetention() {
+    void deadLetterValuesAreRangeCheckedAndAgeStaysBelowRetention() {
         refuses(
                 CmqError.DEAD_LETTER_PARAMETERS,
                 () -> AttributeChanges.none().with(new DeadLetterPolicy.ByReceiveCount(TARGET, 0)));
@@ -80,7 +80,7 @@ final class AttributeChangesTest {
     }
 
     @Test
-    void theConfiguredGreatestMessageBindsNewValuesAndLeavesOldOnesAlone() {
+    void configuredMaxMessageSizeAppliesOnlyToNewValues() {
         var old = Limits.DEFAULT.withMessageBytes(32_768);
 
         refuses(
@@ -96,7 +96,7 @@ final class AttributeChangesTest {
     }
 
     @Test
-    void limitsThatAreTakenAwayAreThoseOfAQueueThatNobodyTouched() {
+    void unsettingAllAttributesYieldsUnsetAttributes() {
         var changes = AttributeChanges.none();
         for (var attribute : Attribute.values()) {
             changes = changes.without(attribute);

@@ -38,7 +38,7 @@ final class HorizonTest {
     }
 
     @Test
-    void whatIsBeingReadFromItsBucketIsDueWithinAMinute() {
+    void messagesBeingReadFromBucketCountAsDueWithinAMinute() {
         wait(Duration.ofDays(2));
 
         assertThat(Horizon.sort(NOW, 0, 5, this::between))
@@ -47,7 +47,7 @@ final class HorizonTest {
     }
 
     @Test
-    void aCountThatChangesMeanwhileIsNeverNegative() {
+    void concurrentlyChangingCountIsNeverNegative() {
         assertThat(Horizon.sort(NOW, 0, 1, (from, until) -> 5)).containsEntry(Horizon.MINUTE, 0L);
     }
 

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 final class SendRulesTest {
     @Test
-    void aGovernedQueueRefusesWhatIsTooLargeOrTooMuch() {
+    void governedQueueEnforcesMessageSizeAndCount() {
         var rules = SendRules.of(queue(true));
 
         assertThatCode(() -> rules.checkSize(65_536)).doesNotThrowAnyException();
@@ -28,7 +28,7 @@ final class SendRulesTest {
     }
 
     @Test
-    void aQueueThatCmqDoesNotGovernDemandsNothing() {
+    void ungovernedQueueEnforcesNoLimits() {
         var rules = SendRules.of(queue(false));
 
         assertThatCode(() -> rules.checkSize(Integer.MAX_VALUE)).doesNotThrowAnyException();
@@ -36,7 +36,7 @@ final class SendRulesTest {
     }
 
     @Test
-    void limitsThatNobodySetDemandNothingOfAGovernedQueue() {
+    void unsetLimitsAreNotEnforcedOnGovernedQueue() {
         var rules = SendRules.of(queue(true, QueueAttributes.UNSET));
 
         assertThatCode(() -> rules.checkSize(Long.MAX_VALUE)).doesNotThrowAnyException();

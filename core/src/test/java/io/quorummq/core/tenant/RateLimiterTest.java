@@ -24,7 +24,7 @@ class RateLimiterTest {
     }
 
     @Test
-    void aLargeMessagePassesAndIsPaidForBySendersAlone() {
+    void largeMessageIsAdmittedAndItsDebtDelaysOnlySends() {
         assertThat(admitted(Traffic.SEND, 2999)).isEqualTo(1);
         assertThat(limiter.nanosUntilFree()).isEqualTo(2_000_000_000L);
         assertThat(admitted(Traffic.RECEIVE, 0)).isEqualTo(10);

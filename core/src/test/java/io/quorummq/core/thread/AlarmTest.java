@@ -26,7 +26,7 @@ class AlarmTest {
     }
 
     @Test
-    void soundsOnceAtTheEarliestTime() {
+    void firesOnceAtEarliestTime() {
         alarm.set(OptionalLong.of(3_600_000));
         alarm.set(OptionalLong.of(20));
         alarm.set(OptionalLong.empty());
@@ -37,7 +37,7 @@ class AlarmTest {
     }
 
     @Test
-    void waitsForTheClockAndNotForTheTimer() {
+    void followsClockRatherThanTimer() {
         alarm.set(OptionalLong.of(20));
 
         await().during(Duration.ofMillis(300)).until(() -> sounded.get() == 0);
@@ -46,7 +46,7 @@ class AlarmTest {
     }
 
     @Test
-    void noticesThatTheClockWasPutForward() {
+    void firesWhenClockIsAdvanced() {
         alarm.set(OptionalLong.of(3_600_000));
 
         clock.set(3_600_000);

@@ -39,7 +39,7 @@ final class FewAwakePoolTest {
     }
 
     @Test
-    void aTaskThatComputesForLongHoldsNoOtherUp() throws Exception {
+    void longRunningTaskDoesNotBlockOthers() throws Exception {
         pool.execute(() -> {
             while (!Thread.currentThread().isInterrupted()) {
                 Thread.onSpinWait();
@@ -50,7 +50,7 @@ final class FewAwakePoolTest {
     }
 
     @Test
-    void oneTaskAfterTheOtherNeedsOneThread() throws Exception {
+    void sequentialTasksUseOneThread() throws Exception {
         for (var i = 0; i < 3; i++) {
             pool.submit(() -> {}).get();
             await().until(() -> pool.idleThreads() == 1);
@@ -60,7 +60,7 @@ final class FewAwakePoolTest {
     }
 
     @Test
-    void whatWasTakenBeforeTheEndIsDoneWhateverFails() throws Exception {
+    void tasksAcceptedBeforeShutdownRunDespiteFailures() throws Exception {
         var done = new AtomicInteger();
         pool.execute(() -> {
             throw new IllegalStateException("meant to fail");

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 class UnattendedTest {
     @Test
-    void regularWorkGoesOnAfterItFailed() throws Exception {
+    void periodicTaskContinuesAfterFailure() throws Exception {
         var timer = Executors.newSingleThreadScheduledExecutor(new DaemonThreads("test"));
         var times = new CountDownLatch(3);
 
@@ -29,7 +29,7 @@ class UnattendedTest {
     }
 
     @Test
-    void theLastStepHearsWhyThereIsNoResult() {
+    void finalStepReceivesFailure() {
         var future = new CompletableFuture<String>();
         var heard = new AtomicReference<Throwable>();
         var refusal = new IllegalStateException("refused");

@@ -16,7 +16,7 @@ class RetryPolicyTest {
     private final Random random = new Random(seed);
 
     @Test
-    void backoffTriesThreeTimesMoreEachAfterTenToTwentySeconds() {
+    void backoffRetriesThreeTimesAfterTenToTwentySeconds() {
         for (var failed = 1; failed <= 3; failed++) {
             assertThat(RetryPolicy.BACKOFF_RETRY.after(failed, random).orElseThrow())
                     .as("seed %s", seed)
@@ -26,7 +26,7 @@ class RetryPolicyTest {
     }
 
     @Test
-    void exponentialDecayDoublesUpToFiveHundredAndTwelveSecondsForADay() {
+    void exponentialDecayDoublesUpTo512SecondsForOneDay() {
         var waits = IntStream.rangeClosed(1, 200)
                 .mapToObj(failed -> RetryPolicy.EXPONENTIAL_DECAY_RETRY.after(failed, random))
                 .flatMap(Optional::stream)

@@ -40,13 +40,13 @@ class SubscriptionFilterTest {
                     *.#.*,      a.b,      true
                     a*,         ab,       false
                     """)
-    void starIsOneWordAndHashAnyNumber(String pattern, String key, boolean matches) {
+    void starMatchesOneWordAndHashMatchesAnyNumber(String pattern, String key, boolean matches) {
         assertThat(new BindingKey(pattern).matches(key)).isEqualTo(matches);
     }
 
     /** A naive search would try 2^15 combinations, and JMS publishers may send any key. */
     @Test
-    void noKeyTakesLong() {
+    void matchingIsFastForPathologicalKeys() {
         var pattern = new BindingKey(String.join(".", Collections.nCopies(16, "#")));
         var key = String.join(".", Collections.nCopies(10_000, "a"));
 
@@ -85,7 +85,7 @@ class SubscriptionFilterTest {
     }
 
     @Test
-    void whatCmqDoesNotAllowIsRefusedWithItsNumber() {
+    void rejectsTagsAndKeysThatExceedCmqLimits() {
         assertThatThrownBy(() -> new Tags(List.of("1", "2", "3", "4", "5", "6")))
                 .hasMessageContaining("at most 5");
         assertThatThrownBy(() -> new Tags(List.of("a,b"))).hasMessageContaining("without a comma");

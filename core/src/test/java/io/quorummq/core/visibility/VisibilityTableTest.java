@@ -21,7 +21,7 @@ class VisibilityTableTest {
     private final VisibilityTable<String> table = new VisibilityTable<>(totals);
 
     @Test
-    void handleOwnsItsMessageUntilItsTimeAndOnce() {
+    void handleTakesMessageOnceAndOnlyBeforeExpiry() {
         table.lease("m", 10, lease(1, 77, 100));
 
         assertThat(table.take(76, 50)).isEmpty();
@@ -33,7 +33,7 @@ class VisibilityTableTest {
     }
 
     @Test
-    void newLeaseOutdatesTheHandleBefore() {
+    void newLeaseInvalidatesPreviousHandle() {
         table.lease("m", 10, lease(1, 77, 100));
         table.lease("m", 10, lease(1, 78, 200));
 
@@ -44,7 +44,7 @@ class VisibilityTableTest {
     }
 
     @Test
-    void messagesComeBackInTheOrderOfTheirTimes() {
+    void messagesBecomeVisibleInOrderOfDueTime() {
         table.lease("late", 1, lease(1, 11, 300));
         table.lease("early", 1, lease(2, 12, 100));
         table.hide("delayed", 3, false, 1, 200, 0);
@@ -56,7 +56,7 @@ class VisibilityTableTest {
     }
 
     @Test
-    void messageThatComesAfterItsLeaseWasLoadedIsHiddenAndOwned() {
+    void messageReadAfterItsLeaseWasLoadedIsHiddenAndOwned() {
         table.load(lease(1, 77, 100), 0);
 
         assertThat(table.claimUnread(77, 100)).isEmpty();
@@ -68,7 +68,7 @@ class VisibilityTableTest {
     }
 
     @Test
-    void loadedLeaseWhoseMessageHasNotComeIsClaimedOnce() {
+    void unreadLeaseIsClaimedOnlyOnce() {
         table.load(lease(1, 76, 100), 0);
         table.load(lease(1, 77, 100), 0);
 
@@ -78,7 +78,7 @@ class VisibilityTableTest {
     }
 
     @Test
-    void loadedLeaseCountsFromTheStartUntilItsTimeWhetherItsMessageIsReadOrNot() {
+    void loadedLeaseCountsUntilExpiryWhetherOrNotMessageIsRead() {
         table.load(lease(1, 77, 100), 0);
         table.load(lease(2, 78, 100), 0);
         assertThat(table.leased()).isEqualTo(2);
@@ -95,7 +95,7 @@ class VisibilityTableTest {
     }
 
     @Test
-    void claimedMessageStaysHiddenBeyondItsLeaseUntilItsFateIsKnown() {
+    void claimedMessageStaysHiddenAfterExpiryUntilResolved() {
         table.load(lease(1, 77, 100), 0);
         table.load(lease(2, 78, 100), 0);
         table.claimUnread(77, 50);
@@ -115,7 +115,7 @@ class VisibilityTableTest {
     }
 
     @Test
-    void noMoreComeBackAtOnceThanAskedFor() {
+    void dueReturnsAtMostRequestedNumber() {
         for (int id = 1; id <= 5; id++) {
             table.lease("m" + id, 1, lease(id, id, 100));
         }
@@ -126,7 +126,7 @@ class VisibilityTableTest {
     }
 
     @Test
-    void queueThatIsGoneCountsForTheBrokerNoMore() {
+    void closedTableNoLongerCountsInTotals() {
         var other = new VisibilityTable<String>(totals);
         other.lease("m", 10, lease(1, 77, 100));
         table.lease("m", 10, lease(1, 77, 100));
@@ -152,7 +152,7 @@ class VisibilityTableTest {
     }
 
     @Test
-    void forgottenMessageLeavesNothing() {
+    void forgetRemovesAllStateOfMessage() {
         table.lease("m", 10, lease(1, 77, 100));
         table.load(lease(2, 78, 100), 0);
         table.hide("delayed", 3, false, 1, 200, 0);
@@ -168,7 +168,7 @@ class VisibilityTableTest {
     }
 
     @Test
-    void doesWhatANaiveTableDoes() {
+    void behavesLikeReferenceModel() {
         var seed = TestSeed.get();
         var random = new Random(seed);
         var model = new Model();

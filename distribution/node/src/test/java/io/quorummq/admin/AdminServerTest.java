@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 @Tag("timing")
 final class AdminServerTest {
     @Test
-    void aNodeThatFollowsIsReadyButNotLeader() throws Exception {
+    void followerIsReadyButNotLeader() throws Exception {
         try (var server = new AdminServer(new AdminSettings("127.0.0.1", freePort()), new Following(), () -> "m 1\n")) {
             server.start();
 
@@ -48,7 +48,7 @@ final class AdminServerTest {
     }
 
     @Test
-    void aPageThatFailsIsAnsweredOnceAndTheNextRequestToo() throws Exception {
+    void failingPageGetsOneResponseAndNextRequestIsServed() throws Exception {
         Supplier<String> broken = () -> {
             throw new IllegalStateException("no figures");
         };
@@ -67,7 +67,7 @@ final class AdminServerTest {
     }
 
     @Test
-    void theClientWithTheMostConnectionsLosesItsOldestToMakeRoom() throws Exception {
+    void evictsOldestConnectionOfClientWithMostConnections() throws Exception {
         var held = new ArrayList<Socket>();
         try (var server = new AdminServer(new AdminSettings("127.0.0.1", freePort()), new Following(), () -> "")) {
             server.start();
@@ -101,7 +101,7 @@ final class AdminServerTest {
     }
 
     @Test
-    void settingsHaveDefaultsAndRefuseWhatTheyDoNotKnow() {
+    void settingsHaveDefaultsAndRejectInvalidInput() {
         assertThat(AdminSettings.of(Map.of())).isEqualTo(new AdminSettings("127.0.0.1", 9090));
         assertThat(AdminSettings.of(Map.of("host", "::1", "port", " 1 "))).isEqualTo(new AdminSettings("::1", 1));
         assertThatThrownBy(() -> AdminSettings.of(Map.of("prot", "1")))
@@ -116,7 +116,7 @@ final class AdminServerTest {
     }
 
     @Test
-    void tlsNeedsAKeyStore() {
+    void tlsRequiresKeyStore() {
         assertThatThrownBy(() -> AdminSettings.of(Map.of("https-port", "9443")))
                 .hasMessageContaining("needs 'key-store' and 'key-store-password'");
     }

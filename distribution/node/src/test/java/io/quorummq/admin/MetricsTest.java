@@ -45,7 +45,7 @@ final class MetricsTest {
     }
 
     @Test
-    void theLeaderSaysHowManyMessagesAreDelayedAndWhenTheNextOneIsDue() {
+    void leaderReportsDelayedCountsAndNextDueTime() {
         active = Optional.of(new Leading(figures(Optional.of(NOON.plusMillis(90_500)), 1)));
 
         assertThat(lines("quorummq_delayed"))
@@ -65,7 +65,7 @@ final class MetricsTest {
     }
 
     @Test
-    void theLeaderSaysHowManyLeasesThereAre() {
+    void leaderReportsLeaseCounts() {
         active = Optional.of(new Leading(figures(Optional.empty(), 1)));
 
         assertThat(lines("quorummq_leases"))
@@ -74,7 +74,7 @@ final class MetricsTest {
     }
 
     @Test
-    void theLeaderCountsAlsoWhatNoCallerOfCmqSees() {
+    void leaderReportsQueuesNotVisibleToCmqClients() {
         active = Optional.of(new Leading(figures(Optional.empty(), 1)));
 
         assertThat(lines("quorummq_other"))
@@ -85,7 +85,7 @@ final class MetricsTest {
     }
 
     @Test
-    void anOverdueMessageIsDueInLessThanNothingAndNoneIsNoNumber() {
+    void nextDueTimeIsNegativeWhenOverdueAndNaNWhenAbsent() {
         active = Optional.of(new Leading(figures(Optional.of(NOON.minusSeconds(3)), 1)));
         assertThat(lines("quorummq_delayed_next")).containsExactly("quorummq_delayed_next_seconds -3.0");
 
@@ -94,7 +94,7 @@ final class MetricsTest {
     }
 
     @Test
-    void aNodeThatFollowsSaysNothingAndTheNextBrokerCountsAnew() {
+    void followerReportsNothingAndNextBrokerRestartsCounters() {
         assertThat(lines("quorummq_delayed")).isEmpty();
         active = Optional.of(new Leading(figures(Optional.empty(), 5)));
         assertThat(lines("quorummq_delayed_delivered_total{late=\"0.1s\"}")).hasSize(1);

@@ -17,7 +17,7 @@ final class QueueMetersTest {
     private final QueueMeters meters = new QueueMeters(registry);
 
     @Test
-    void whatOnlyGrowsIsACounterAndAQueueThatIsGoneIsNotShown() {
+    void monotonicValuesAreCountersAndDeletedQueuesAreRemoved() {
         meters.refresh(NOW, List.of(queue("com.a", 1), queue("b", 1)), 0);
         meters.refresh(NOW, List.of(queue("com.a", 5)), 0);
 
@@ -35,7 +35,7 @@ final class QueueMetersTest {
     }
 
     @Test
-    void ofTooManyQueuesTheFullestAreShown() {
+    void reportsOnlyLargestQueuesWhenThereAreTooMany() {
         meters.refresh(
                 NOW, IntStream.range(0, 2003).mapToObj(n -> queue("q" + n, n)).toList(), 0);
 

@@ -30,7 +30,7 @@ final class ClusterClientTest {
     private final ClusterClient client = new ClusterClient(cluster(), OWN, nodes);
 
     @Test
-    void theOwnNodeIsAskedFirst() {
+    void triesLocalNodeFirst() {
         nodes.at(OWN, request -> DONE).at(OTHER, request -> DONE);
 
         assertThat(remove()).isEqualTo(2);
@@ -38,14 +38,14 @@ final class ClusterClientTest {
     }
 
     @Test
-    void anotherNodeIsAskedWhenTheOwnOneIsNotThere() {
+    void triesAnotherNodeWhenLocalNodeIsUnreachable() {
         nodes.at(OTHER, request -> DONE);
 
         assertThat(remove()).isEqualTo(2);
     }
 
     @Test
-    void anotherNodeIsAskedWhenTheOwnOneRefuses() {
+    void triesAnotherNodeWhenLocalNodeRejects() {
         nodes.at(OWN, request -> {
                     throw new PeerRefusal("no leader is known here");
                 })
@@ -55,7 +55,7 @@ final class ClusterClientTest {
     }
 
     @Test
-    void theFirstRefusalIsTold() {
+    void reportsFirstRejection() {
         nodes.at(OWN, request -> {
             throw new PeerRefusal("there is no node n9");
         });
@@ -67,7 +67,7 @@ final class ClusterClientTest {
     }
 
     @Test
-    void whatMayHaveBeenDoneIsNotAskedTwice() {
+    void doesNotRetryRequestWithUnknownOutcome() {
         nodes.at(OWN, request -> {
                     throw new TimeoutException("no answer in 15 s");
                 })
@@ -82,7 +82,7 @@ final class ClusterClientTest {
     }
 
     @Test
-    void allNodesAreNamedWhenNobodyAnswers() {
+    void listsAllNodesWhenNoneResponds() {
         assertThatThrownBy(this::remove)
                 .isInstanceOf(ClusterException.class)
                 .hasMessageContaining("no node of the cluster responded")
@@ -91,7 +91,7 @@ final class ClusterClientTest {
     }
 
     @Test
-    void anAnswerThatIsNoneIsNamed() {
+    void reportsNodeThatSendsInvalidResponse() {
         nodes.at(OWN, request -> "[]".getBytes(UTF_8));
 
         assertThatThrownBy(() -> client.call(
@@ -101,7 +101,7 @@ final class ClusterClientTest {
     }
 
     @Test
-    void everyAnswerSurvivesItsText() {
+    void requestsAndResponsesSurviveSerializationRoundTrip() {
         var request = ClusterRequest.of(ClusterRequest.CREDENTIAL_ADD).with(ClusterRequest.SECRET_KEY, "\"k\\");
         assertThat(ClusterRequest.parse(request.bytes())).isEqualTo(request);
         assertThat(request).hasToString("ClusterRequest[credential-add]");

@@ -75,7 +75,7 @@ final class FormationOverTlsTest {
     }
 
     @Test
-    void threeInstancesFormOnceAndAWipedOneIsRefused() throws Exception {
+    void threeInstancesFormClusterOnceAndWipedInstanceIsRejected() throws Exception {
         var identities = new ArrayList<Future<MemberIdentity>>();
         for (var home : homes) {
             identities.add(threads.submit(() -> start(home)));

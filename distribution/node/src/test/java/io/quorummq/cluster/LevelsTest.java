@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 final class LevelsTest {
     @Test
-    void theLevelRisesToWhatEveryNodeCanDo() {
+    void levelRisesToHighestLevelSupportedByAllNodes() {
         var levels = new Levels(1, Map.of("n1", 3, "n2", 2, "n3", 3));
 
         assertThat(levels.possible()).isEqualTo(2);
@@ -17,7 +17,7 @@ final class LevelsTest {
     }
 
     @Test
-    void aNodeThatDoesNotAnswerIsNotKnownToBeNew() {
+    void unresponsiveNodeHoldsBackLevel() {
         var levels = new Levels(1, Map.of("n1", 2, "n2", 2, "n3", Levels.UNKNOWN));
 
         assertThat(levels.possible()).isLessThan(1);
@@ -25,13 +25,13 @@ final class LevelsTest {
     }
 
     @Test
-    void nobodyHoldsBackWhatNobodyCouldDo() {
+    void noNodeHoldsBackLevelWhenNoneSupportsHigherOne() {
         assertThat(new Levels(2, Map.of("n1", 2, "n2", Levels.UNKNOWN)).heldBackBy())
                 .isEmpty();
     }
 
     @Test
-    void aNodeBelowTheLevelInForceIsNamed() {
+    void warnsAboutNodeBelowCurrentLevel() {
         var levels = new Levels(2, Map.of("n1", 2, "n2", 1, "n3", Levels.UNKNOWN));
 
         assertThat(levels.trouble())

@@ -39,7 +39,7 @@ final class ArtemisUsersTest {
     }
 
     @Test
-    void withoutFilesThereAreNone() {
+    void returnsNoUsersWithoutFiles() {
         assertThat(read()).isEmpty();
     }
 
@@ -51,7 +51,7 @@ final class ArtemisUsersTest {
         "UTF-16LE, \uFEFF, '\r\n'",
         "UTF-16BE, '', '\n'"
     })
-    void usersHaveTheirPasswordsAndRolesHoweverTheFilesWereSaved(String encoding, String mark, String lineEnd)
+    void readsPasswordsAndRolesInAnyEncodingAndLineEnding(String encoding, String mark, String lineEnd)
             throws IOException {
         write("roles", mark + ROLES.replace("\n", lineEnd), Charset.forName(encoding));
         write(
@@ -69,14 +69,14 @@ final class ArtemisUsersTest {
     }
 
     @Test
-    void filesInTheOldEncodingOfPropertiesAreRead() throws IOException {
+    void readsFilesInIso88591Encoding() throws IOException {
         write("users", "# f\u00fcr alle\nadmin =\u00a0admin\u00a0", ISO_8859_1);
 
         assertThat(read()).extracting(Credential::secretKey).containsExactly("admin");
     }
 
     @Test
-    void hashesOfArtemisAreKept() throws Exception {
+    void preservesArtemisPasswordHashes() throws Exception {
         var hash = PasswordMaskingUtil.getHashProcessor().hash("secret");
         write("users", "admin = " + hash, UTF_8);
 
@@ -91,7 +91,7 @@ final class ArtemisUsersTest {
     }
 
     @Test
-    void aPasswordThatCannotBeStoredInClearIsStoredAsArtemisWould() throws Exception {
+    void hashesPasswordLikeArtemisWhenItCannotBeStoredInPlaintext() throws Exception {
         write("users", "admin = two w\u00f6rds", UTF_8);
 
         var key = read().get(0).secretKey();
@@ -108,7 +108,7 @@ final class ArtemisUsersTest {
             users | admin = \\u00zz          | line 2: Malformed
             roles | one\\ role = admin       | line 2: role "one role" is not allowed: 1 to 128 characters
             """)
-    void aBrokenLineIsRefusedWithWhatIsAllowed(String file, String line, String refusal) throws IOException {
+    void rejectsMalformedLineAndStatesExpectedFormat(String file, String line, String refusal) throws IOException {
         write(file, "good = admin\n" + line + "\nlast = admin\n", UTF_8);
 
         assertThatThrownBy(this::read)

@@ -27,7 +27,7 @@ final class BrokerBehaviourTest {
     private Path directory;
 
     @Test
-    void portsNamesAndCommentsAreANodesOwn() throws IOException {
+    void ignoresPortsNamesAndComments() throws IOException {
         var one = behaviour(BROKER);
 
         var other = behaviour(
@@ -37,7 +37,7 @@ final class BrokerBehaviourTest {
     }
 
     @Test
-    void anAddressMoreIsAnotherBehaviour() throws IOException {
+    void additionalAddressChangesHash() throws IOException {
         var one = behaviour(BROKER);
 
         var other = behaviour(BROKER.replace("<addresses>", "<addresses><address name=\"orders\"/>"));

@@ -45,7 +45,7 @@ final class CertificateAuthorityTest {
     private final CertificateAuthority authority = authority(now);
 
     @Test
-    void nodesOfOneClusterKnowEachOther() throws Exception {
+    void nodesOfSameClusterTrustEachOther() throws Exception {
         authority.issue("n1", "localhost", directory("n1"));
         authority.issue("n2", "127.0.0.1", directory("n2"));
 
@@ -53,7 +53,7 @@ final class CertificateAuthorityTest {
     }
 
     @Test
-    void aNodeOfAnotherClusterIsAStranger() throws Exception {
+    void rejectsNodeOfAnotherCluster() throws Exception {
         authority.issue("n1", "localhost", directory("n1"));
         authority(now).issue("n1", "localhost", directory("other"));
 
@@ -62,7 +62,7 @@ final class CertificateAuthorityTest {
     }
 
     @Test
-    void aCertificateIsForItsHostOnly() throws Exception {
+    void certificateIsValidOnlyForItsHost() throws Exception {
         authority.issue("n1", "one.example", directory("n1"));
         authority.issue("n2", "two.example", directory("n2"));
 
@@ -72,7 +72,7 @@ final class CertificateAuthorityTest {
     }
 
     @Test
-    void aCertificateSaysWhoForWhatAndHowLong() throws Exception {
+    void certificateHasExpectedSubjectUsageAndValidity() throws Exception {
         authority.issue("n7", "10.0.0.7", directory("n7"));
 
         var node = certificate(directory("n7").resolve("node.crt"));
@@ -90,7 +90,7 @@ final class CertificateAuthorityTest {
     }
 
     @Test
-    void theAuthorityGoesOnFromItsFiles() throws Exception {
+    void caLoadedFromFilesIssuesTrustedCertificates() throws Exception {
         authority.issue("n1", "localhost", directory("n1"));
         authority.writeKey(directory("n1"));
 
@@ -101,7 +101,7 @@ final class CertificateAuthorityTest {
     }
 
     @Test
-    void filesThatAreNoAuthorityAreNamed() throws Exception {
+    void reportsMissingOrInvalidCaKey() throws Exception {
         authority.issue("n1", "localhost", directory("n1"));
         var random = new SecureRandom();
         assertThatThrownBy(() -> CertificateAuthority.read(directory("n1"), InstantSource.fixed(now), random))
@@ -115,7 +115,7 @@ final class CertificateAuthorityTest {
     }
 
     @Test
-    void anAuthorityThatEndsSoonGetsAFurtherCertificateAndOldNodesStayKnown() throws Exception {
+    void renewsExpiringCaCertificateAndStillTrustsExistingNodes() throws Exception {
         var first = authority(now.minus(Duration.ofDays(3552)));
         first.writeKey(directory("ca"));
         first.issue("n0", "localhost", directory("ca"));

@@ -27,7 +27,7 @@ final class ClusterMakerTest {
     private Path directory;
 
     @Test
-    void aClusterOnOneMachineHasAnInstanceForEachNodeWithPortsOfItsOwn() throws Exception {
+    void localClusterHasOneInstancePerNodeWithDistinctPorts() throws Exception {
         var homes = clusterMaker(Map.of())
                 .create(directory.resolve("c"), ClusterPlan.onThisMachine(3, Ports.movedBy(100), false));
 
@@ -48,7 +48,7 @@ final class ClusterMakerTest {
     }
 
     @Test
-    void namedPortsAreWrittenWhereALaterRunFindsThem() throws Exception {
+    void writesExplicitPortsToConfiguration() throws Exception {
         var ports = new Ports(100, Map.of(Port.CORE, 10616, Port.RAFT, 7000));
 
         var homes = clusterMaker(Map.of()).create(directory.resolve("c"), ClusterPlan.onThisMachine(2, ports, false));
@@ -61,7 +61,7 @@ final class ClusterMakerTest {
     }
 
     @Test
-    void allNodesShareTheClusterItsMembersAndItsFirstCredential() {
+    void nodesShareClusterIdMembersAndInitialCredential() {
         var homes = clusterMaker(Map.of())
                 .create(directory.resolve("c"), ClusterPlan.onThisMachine(3, Ports.movedBy(0), false));
 
@@ -85,7 +85,7 @@ final class ClusterMakerTest {
     }
 
     @Test
-    void machinesOfTheirOwnKeepTheUsualPortsAndHaveCertificates() throws Exception {
+    void nodesOnSeparateMachinesKeepDefaultPortsAndGetCertificates() throws Exception {
         var plan = ClusterPlan.onMachines(List.of("a=one.example", "b=10.0.0.2:7000"), Ports.USUAL, false);
 
         var homes = clusterMaker(Map.of()).create(directory.resolve("c"), plan);
@@ -105,7 +105,7 @@ final class ClusterMakerTest {
     }
 
     @Test
-    void aLaterNodeIsConfiguredAsTheInstanceThatAddsIt() throws Exception {
+    void joiningNodeCopiesConfigurationOfExistingInstance() throws Exception {
         var maker = clusterMaker(Map.of());
         var existing = maker.create(directory.resolve("c"), ClusterPlan.onThisMachine(1, Ports.movedBy(0), true))
                 .get(0);
@@ -128,7 +128,7 @@ final class ClusterMakerTest {
     }
 
     @Test
-    void onlyTheInstanceWithTheAuthoritysKeyMakesFurtherNodes() {
+    void creatingJoiningNodeRequiresCaKey() {
         var maker = clusterMaker(Map.of());
         var second = maker.create(directory.resolve("c"), ClusterPlan.onThisMachine(2, Ports.movedBy(0), true))
                 .get(1);
@@ -155,14 +155,14 @@ final class ClusterMakerTest {
         a=sp ace                | 'sp ace' is not a valid host
         a=127.0.0.1,b=10.0.0.1  | node a at 127.0.0.1:7400 cannot be reached by node b at 10.0.0.1:7400
         """, quoteCharacter = '"')
-    void nodesThatCouldNotFindEachOtherAreRefused(String nodes, String refusal) {
+    void rejectsInvalidOrUnreachableNodeSpecifications(String nodes, String refusal) {
         assertThatThrownBy(() -> ClusterPlan.onMachines(List.of(nodes.split(",")), Ports.USUAL, false))
                 .isInstanceOf(ConfigurationException.class)
                 .hasMessageContaining(refusal);
     }
 
     @Test
-    void numbersOutOfRangeAreRefusedBeforeAnythingIsMade() {
+    void rejectsOutOfRangeNumbersBeforeCreatingFiles() {
         assertThatThrownBy(() -> ClusterPlan.onThisMachine(0, Ports.movedBy(0), false))
                 .hasMessageContaining("--nodes 0; allowed: 1 to 9");
         assertThatThrownBy(() -> ClusterPlan.onThisMachine(10, Ports.movedBy(0), false))

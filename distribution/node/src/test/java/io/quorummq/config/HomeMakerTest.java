@@ -28,7 +28,7 @@ final class HomeMakerTest {
     private Path directory;
 
     @Test
-    void aNewHomeIsForItsOwnerOnly() throws Exception {
+    void newInstanceFilesAreAccessibleOnlyToOwner() throws Exception {
         var home = createHome(Map.of(), directory.resolve("home"), 0);
 
         for (var file : java.util.List.of(
@@ -47,7 +47,7 @@ final class HomeMakerTest {
     }
 
     @Test
-    void aDirectoryThatHoldsSomethingIsRefused() throws Exception {
+    void rejectsNonEmptyDirectory() throws Exception {
         Files.createFile(directory.resolve("mine"));
 
         assertThatThrownBy(() -> createHome(Map.of(), directory, 0))
@@ -57,7 +57,7 @@ final class HomeMakerTest {
     }
 
     @Test
-    void aPlaceWhereNothingCanBeMadeIsRefusedInWords() throws Exception {
+    void reportsReadableErrorWhenDirectoryCannotBeCreated() throws Exception {
         var file = Files.createFile(directory.resolve("file"));
 
         assertThatThrownBy(() -> createHome(Map.of(), file.resolve("home"), 0))
@@ -66,7 +66,7 @@ final class HomeMakerTest {
     }
 
     @Test
-    void theFirstCredentialIsTheEnvironments() {
+    void takesInitialCredentialFromEnvironment() {
         var environment = Map.of("QUORUMMQ_SECRET_ID", "AKIDmine", "QUORUMMQ_SECRET_KEY", "key");
         var home = createHome(environment, directory.resolve("home"), 0);
 
@@ -75,7 +75,7 @@ final class HomeMakerTest {
     }
 
     @Test
-    void halfACredentialIsRefusedBeforeAnythingIsMade() {
+    void rejectsIncompleteCredentialBeforeCreatingFiles() {
         var home = directory.resolve("home");
 
         assertThatThrownBy(() -> createHome(Map.of("QUORUMMQ_SECRET_ID", "AKIDmine"), home, 0))
@@ -85,7 +85,7 @@ final class HomeMakerTest {
     }
 
     @Test
-    void aGeneratedCredentialCanSign() {
+    void generatedCredentialCanSignRequests() {
         var home = createHome(Map.of(), directory.resolve("home"), 0);
 
         assertThat(CredentialFile.open(home.credentials(), System::nanoTime).list())
@@ -94,7 +94,7 @@ final class HomeMakerTest {
     }
 
     @Test
-    void whatIsThereIsNotTouched() throws Exception {
+    void leavesExistingFilesUnchanged() throws Exception {
         var home = createHome(Map.of(), directory.resolve("home"), 0);
         Files.writeString(home.brokerXml(), "edited");
 
@@ -105,7 +105,7 @@ final class HomeMakerTest {
     }
 
     @Test
-    void messagesWithoutTheirConfigurationAreNotGivenAnotherOne() throws Exception {
+    void rejectsMissingBrokerXmlWhenMessagesExist() throws Exception {
         var home = Home.at(directory.resolve("home"));
         Files.createDirectories(home.data().resolve("journal"));
 
@@ -115,7 +115,7 @@ final class HomeMakerTest {
     }
 
     @Test
-    void aHomeThatRunMakesIsAClusterOfOne() {
+    void instanceCreatedByRunIsSingleNodeCluster() {
         var home = Home.at(directory.resolve("home"));
 
         maker(Map.of()).complete(home);
@@ -129,7 +129,7 @@ final class HomeMakerTest {
     }
 
     @Test
-    void aHomeWhoseDataIsGoneGetsNoTokenAgain() throws Exception {
+    void doesNotRecreateBootstrapTokenAfterDataLoss() throws Exception {
         var home = Home.at(directory.resolve("home"));
         maker(Map.of()).complete(home);
         Files.delete(home.data().resolve("bootstrap.properties"));
@@ -144,7 +144,7 @@ final class HomeMakerTest {
     }
 
     @Test
-    void aHomeWithoutItsClusterIsRefused() throws Exception {
+    void rejectsInstanceWithoutClusterConfiguration() throws Exception {
         var home = createHome(Map.of(), directory.resolve("home"), 0);
         Files.delete(home.cluster());
 
@@ -154,7 +154,7 @@ final class HomeMakerTest {
     }
 
     @Test
-    void aHomeWhoseMakingWasCutShortIsMadeAnew() throws Exception {
+    void completesInterruptedInstanceCreation() throws Exception {
         var home = Home.at(directory.resolve("home"));
         maker(Map.of()).complete(home);
         var first = ClusterConfiguration.read(home.cluster());
@@ -172,7 +172,7 @@ final class HomeMakerTest {
     }
 
     @Test
-    void aHomeInUseIsRefusedUntilItIsGivenBack() {
+    void rejectsLockedInstanceUntilLockIsReleased() {
         var home = createHome(Map.of(), directory.resolve("home"), 0);
         var lock = HomeLock.of(home);
 
@@ -185,7 +185,7 @@ final class HomeMakerTest {
     }
 
     @Test
-    void auditLoggersAreOffAndOursTellEvents() {
+    void logTemplateDisablesArtemisAuditLoggersAndLogsOwnAtInfo() {
         System.setProperty("quorummq.log", directory.toString());
         URI configuration =
                 Path.of("..", "..", "etc", "log4j2.properties").toAbsolutePath().toUri();

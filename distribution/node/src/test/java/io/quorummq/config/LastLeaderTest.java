@@ -9,7 +9,7 @@ final class LastLeaderTest {
     private static final BrokerBehaviour BEHAVIOUR = new BrokerBehaviour("0123456789abcdef", 10L << 20);
 
     @Test
-    void whatIsKeptInTheClusterIsReadBack() {
+    void survivesSerializationRoundTrip() {
         for (int level = 1; level <= 3; level++) {
             var last = new LastLeader("n3", BEHAVIOUR, level);
 
@@ -18,7 +18,7 @@ final class LastLeaderTest {
     }
 
     @Test
-    void theFirstReleaseKeptNoLevel() {
+    void parsesFirstReleaseRecordAsLevelOne() {
         assertThat(LastLeader.of("leader=n3\nhash=0123456789abcdef\njournal-file-bytes=10485760\n"))
                 .isEqualTo(new LastLeader("n3", BEHAVIOUR, 1));
     }

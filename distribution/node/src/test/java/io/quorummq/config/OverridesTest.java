@@ -51,7 +51,7 @@ final class OverridesTest {
     }
 
     @Test
-    void theTemplateNamesEveryPortWithItsUsualNumber() throws Exception {
+    void templateHasPlaceholderWithDefaultForEveryPort() throws Exception {
         var defaults = PortPlaceholders.of(Files.readString(home.brokerXml())).defaults();
 
         for (var port : EnumSet.complementOf(EnumSet.of(Port.RAFT))) {
@@ -61,7 +61,7 @@ final class OverridesTest {
     }
 
     @Test
-    void anOffsetMovesEveryPort() {
+    void offsetShiftsEveryPort() {
         assertThat(new Overrides(Ports.movedBy(7), Map.of(), Map.of()).systemProperties(home))
                 .isEqualTo(Map.of(
                         "quorummq.cmq.port", "8087",
@@ -72,7 +72,7 @@ final class OverridesTest {
     }
 
     @Test
-    void anOffsetIsAddedToTheOneTheHomeWasMadeWith() {
+    void offsetAddsToOffsetUsedAtCreation() {
         var other = createHome(Map.of(), directory.resolve("other"), 100);
 
         assertThat(new Overrides(Ports.movedBy(7), Map.of(), Map.of()).systemProperties(other))
@@ -81,7 +81,7 @@ final class OverridesTest {
     }
 
     @Test
-    void anOffsetLeavesTheNodesOfAClusterWhereTheyFindEachOther() {
+    void offsetLeavesPeerPortUnchangedInMultiNodeCluster() {
         var homes = clusterMaker(Map.of())
                 .create(directory.resolve("cluster"), ClusterPlan.onThisMachine(3, Ports.movedBy(0), false));
 
@@ -93,7 +93,7 @@ final class OverridesTest {
     }
 
     @Test
-    void theNearerSourceWins() {
+    void appliesOverridesInOrderOfPrecedence() {
         var environment = Map.of("QUORUMMQ_CMQ_PORT", "1", "QUORUMMQ_AMQP_PORT", "2", "QUORUMMQ_HOST", "::1");
         var ports = Map.of(Port.CMQ, 3, Port.CORE, 4);
         var properties = Map.of("quorummq.core.port", "5");
@@ -109,7 +109,7 @@ final class OverridesTest {
     }
 
     @Test
-    void aNamedPortIsTakenAsItIsAndDoesNotCountAgainstTheOffset() {
+    void explicitPortIsNotShiftedOrValidatedAgainstOffset() {
         var ports = new Ports(5000, Map.of(Port.CORE, 10616));
 
         assertThat(new Overrides(ports, Map.of(), Map.of()).systemProperties(home))
@@ -124,7 +124,7 @@ final class OverridesTest {
     }
 
     @Test
-    void zeroIsAnyFreePortWhoeverSaysIt() {
+    void portZeroFromAnySourcePicksFreePort() {
         var made = clusterMaker(Map.of())
                 .createOne(directory.resolve("free"), ClusterPlan.ofOne(new Ports(3, Map.of(Port.ADMIN, 0)), false));
         var ports = new Ports(7, Map.of(Port.CMQ, 0, Port.RAFT, 0));
@@ -139,7 +139,7 @@ final class OverridesTest {
     }
 
     @Test
-    void theOtherNodesMustFindANodeWhereTheirFilesSay() {
+    void rejectsRaftPortZeroWhenFixedPortIsRequired() {
         var homes = clusterMaker(Map.of())
                 .create(directory.resolve("cluster"), ClusterPlan.onThisMachine(2, Ports.USUAL, false));
         var ports = new Ports(0, Map.of(Port.RAFT, 0));
@@ -153,7 +153,7 @@ final class OverridesTest {
     }
 
     @Test
-    void secretsDoNotBecomeProperties() {
+    void secretsDoNotBecomeSystemProperties() {
         var environment = Map.of("QUORUMMQ_SECRET_ID", "AKIDa", "QUORUMMQ_SECRET_KEY", "b", "PATH", "/bin");
 
         assertThat(new Overrides(Ports.movedBy(0), environment, Map.of()).systemProperties(home))
@@ -161,7 +161,7 @@ final class OverridesTest {
     }
 
     @Test
-    void whatIsNoPortIsRefusedWithItsSource() {
+    void rejectsInvalidPortAndNamesItsSource() {
         assertThatThrownBy(() -> new Overrides(new Ports(0, Map.of(Port.AMQP, 70_000)), Map.of(), Map.of())
                         .systemProperties(home))
                 .isInstanceOf(ConfigurationException.class)
@@ -173,7 +173,7 @@ final class OverridesTest {
     }
 
     @Test
-    void aFileWithPlainPortsHearsOfTheOffset() throws Exception {
+    void passesOffsetToAcceptorsWithoutPlaceholders() throws Exception {
         Files.copy(
                 Path.of("..", "..", "core", "src", "test", "resources", "artemis-instance", "broker.xml"),
                 home.brokerXml(),
@@ -192,7 +192,7 @@ final class OverridesTest {
     }
 
     @Test
-    void whereAFileHasNoElementsOfOursTheOnesOfTheTemplateHold() throws Exception {
+    void plainArtemisFileGetsPluginSettingsOfTemplate() throws Exception {
         var template = BrokerConfiguration.read(home.brokerXml(), home.directory());
         var plain = BrokerConfiguration.read(
                 Files.writeString(

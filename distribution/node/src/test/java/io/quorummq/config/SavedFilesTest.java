@@ -47,7 +47,7 @@ final class SavedFilesTest {
         "UTF-16LE, '', '\r\n'",
         "UTF-8, '\n\n', '\n'"
     })
-    void filesOfOtherEditorsWorkAsTheCleanOnes(String encoding, String first, String lineEnd) throws IOException {
+    void readsFilesInAnyEncodingAndLineEnding(String encoding, String first, String lineEnd) throws IOException {
         var cluster = ClusterConfiguration.read(home.cluster());
         var acceptors = acceptors();
         var behaviour = BrokerBehaviour.of(home.brokerXml(), List.of(), "", 1);
@@ -67,7 +67,7 @@ final class SavedFilesTest {
     }
 
     @Test
-    void aFurtherNodeHasTheSameConfigurationWhateverItsFirstLineSays() throws IOException {
+    void joiningNodeGetsSameConfigurationRegardlessOfXmlEncoding() throws IOException {
         var text = Files.readString(home.brokerXml(), UTF_8)
                 .replace("encoding=\"UTF-8\"", "encoding=\"ISO-8859-1\"")
                 .replace("<address-settings>", "<address-settings><address-setting match=\"M\u00FCll\"/>");
@@ -83,7 +83,7 @@ final class SavedFilesTest {
     }
 
     @Test
-    void theLetterCaseOfKeysAndBlanksDoNotMatter() throws IOException {
+    void ignoresKeyCaseAndWhitespace() throws IOException {
         var cluster = ClusterConfiguration.read(home.cluster());
         var text = Files.readString(home.cluster(), UTF_8);
 

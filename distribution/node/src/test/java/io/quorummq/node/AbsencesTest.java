@@ -13,7 +13,7 @@ final class AbsencesTest {
     private final Absences absences = new Absences(() -> lags);
 
     @Test
-    void aNodeIsMissedWhenItIsSilentForLongAndNoLongerWhenItAnswers() {
+    void reportsNodeAsUnresponsiveUntilItRespondsAgain() {
         lags = List.of(lag("n2", 100), lag("n3", 6_000));
         absences.look();
         assertThat(absences.absent()).containsExactly("n3");
@@ -24,7 +24,7 @@ final class AbsencesTest {
     }
 
     @Test
-    void whoLeadsNoMoreMissesNobody() {
+    void clearsUnresponsiveNodesAfterLosingLeadership() {
         lags = List.of(lag("n3", 6_000));
         absences.look();
 

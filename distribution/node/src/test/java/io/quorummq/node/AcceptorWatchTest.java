@@ -18,7 +18,7 @@ final class AcceptorWatchTest {
     private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
 
     @Test
-    void aPortThatIsTakenIsToldUntilItIsFree() throws Exception {
+    void reportsPortInUseUntilItIsFree() throws Exception {
         AcceptorWatch watch;
         try (var other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             watch = new AcceptorWatch(

@@ -75,7 +75,7 @@ final class BrokerImportTest {
     }
 
     @Test
-    void everyMessageIsCountedWhereverItLies() throws Exception {
+    void countsMessagesInAllStorageLocations() throws Exception {
         var survey = survey();
 
         assertThat(survey.queues().stream()
@@ -100,7 +100,7 @@ final class BrokerImportTest {
     }
 
     @Test
-    void allNodesBeginWithTheSameAndTheOldFilesStayAsTheyAre() throws Exception {
+    void importsIdenticalDataToAllNodesWithoutModifyingSource() throws Exception {
         var before = image(old);
         var homes = create(3);
 
@@ -140,7 +140,7 @@ final class BrokerImportTest {
     }
 
     @Test
-    void aNodeThatWasStartedKeepsWhatItHas() throws Exception {
+    void rejectsNodeThatWasAlreadyStarted() throws Exception {
         var home = create(1).get(0);
         Files.delete(new IdentityFiles(home.data()).data().resolve("bootstrap.properties"));
 
@@ -152,7 +152,7 @@ final class BrokerImportTest {
     }
 
     @Test
-    void aConfigurationThatCannotBeUsedIsRefusedBeforeTheFirstByte() throws Exception {
+    void rejectsInvalidConfigurationBeforeCopying() throws Exception {
         var home = create(1).get(0);
         Files.writeString(home.brokerXml(), "<configuration/>");
 
@@ -164,7 +164,7 @@ final class BrokerImportTest {
     }
 
     @Test
-    void aDiskThatIsTooSmallIsRefusedBeforeTheFirstByte() throws Exception {
+    void rejectsInsufficientDiskSpaceBeforeCopying() throws Exception {
         var homes = create(3);
         try (var huge =
                 new RandomAccessFile(old.resolve("data/large-messages/77.msg").toFile(), "rw")) {
@@ -180,7 +180,7 @@ final class BrokerImportTest {
     }
 
     @Test
-    void whatChangesWhileItIsReadIsNotTaken() throws Exception {
+    void abortsImportWhenSourceFileChanges() throws Exception {
         var home = create(1).get(0);
 
         try (var found = BrokerImport.of(old)) {
@@ -204,7 +204,7 @@ final class BrokerImportTest {
 
     /** The compacted files must be used instead of the old ones, which may already have been overwritten. */
     @Test
-    void aCompactionThatACrashInterruptedIsFinished() throws Exception {
+    void completesCompactionInterruptedByCrash() throws Exception {
         var journal = old.resolve("data/journal");
         Files.copy(journal.resolve("activemq-data-1.amq"), journal.resolve("activemq-data-3.amq.cmp"));
         var files = new NIOSequentialFileFactory(journal.toFile(), 1);
@@ -224,7 +224,7 @@ final class BrokerImportTest {
     }
 
     @Test
-    void theDirectoriesAreWhereTheConfigurationSays() throws Exception {
+    void readsDirectoryLocationsFromConfiguration() throws Exception {
         Files.move(old.resolve("data/paging"), directory.resolve("pages elsewhere"));
         Files.move(old.resolve("data/journal"), old.resolve("journal"));
         configure(old, "data/paging", directory.resolve("pages elsewhere").toString());
@@ -234,7 +234,7 @@ final class BrokerImportTest {
     }
 
     @Test
-    void theConfigurationMayIncludeWhatSaysWhereTheyAre() throws Exception {
+    void readsDirectoryLocationsFromIncludedFile() throws Exception {
         Files.move(old.resolve("data/paging"), old.resolve("pages"));
         Files.writeString(
                 old.resolve("etc/place.xml"), "<paging-directory xmlns=\"urn:activemq:core\">pages</paging-directory>");
@@ -248,7 +248,7 @@ final class BrokerImportTest {
 
     /** Artemis leaves such a page unchanged and continues with the next one. */
     @Test
-    void aMessageThatACrashCutOffIsNoDamage() throws Exception {
+    void messageTruncatedByCrashIsNotCorruption() throws Exception {
         Files.write(page(old, "000000002.page"), new byte[] {'{', 0, 0, 9, 9, 1, 2, 3}, StandardOpenOption.APPEND);
 
         assertThat(survey().paged()).isEqualTo(3310);
@@ -356,7 +356,7 @@ final class BrokerImportTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("mishaps")
-    void whatCannotBeTakenIsRefusedInOneLineThatSaysWhy(String name, String refusal, Mishap mishap) throws Exception {
+    void rejectsUnimportableSourceWithOneLineReason(String name, String refusal, Mishap mishap) throws Exception {
         mishap.happen(old);
 
         assertThatThrownBy(() -> {
@@ -371,7 +371,7 @@ final class BrokerImportTest {
     }
 
     @Test
-    void aBrokerThatRunsIsRefused() throws Exception {
+    void rejectsRunningBroker() throws Exception {
         try (var lock = FileChannel.open(old.resolve("data/journal/serverlock.1"), StandardOpenOption.WRITE)) {
             assertThat(lock.tryLock()).isNotNull();
 
@@ -381,7 +381,7 @@ final class BrokerImportTest {
 
     /** A killed broker's recorded count of paged messages dates from its last scan and may be stale. */
     @Test
-    void aBrokerThatWasKilledIsTakenAsItIs() throws Exception {
+    void acceptsKilledBrokerWithStalePageCounts() throws Exception {
         write(old.resolve("data/journal/server.lock"), 0, 'L' << 24);
         Files.delete(page(old, "000000003.page"));
 

@@ -28,7 +28,7 @@ final class CertificateWatchTest {
     private Instant now = MADE;
 
     @Test
-    void theEndIsWarnedOfSixtyDaysBefore(@TempDir Path directory) throws Exception {
+    void warnsSixtyDaysBeforeExpiration(@TempDir Path directory) throws Exception {
         var nodes = new LinkedHashMap<String, PlannedNode>();
         nodes.put("n1", new PlannedNode(new NodeAddress("127.0.0.1", 7400), Ports.USUAL));
         var home = new ClusterMaker(

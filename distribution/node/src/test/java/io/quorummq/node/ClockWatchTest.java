@@ -11,7 +11,7 @@ final class ClockWatchTest {
     private final ClockWatch watch = new ClockWatch("n1", () -> ahead);
 
     @Test
-    void aClockIsToldOfFromTwoSecondsUntilItIsWithinOne() {
+    void warnsAboveTwoSecondsOfSkewUntilBackWithinOneSecond() {
         look(2_000);
         assertThat(watch.trouble()).isEmpty();
 
@@ -27,7 +27,7 @@ final class ClockWatchTest {
     }
 
     @Test
-    void whileTheClustersTimeIsNotKnownHereNoClockIsWrong() {
+    void doesNotWarnWhileClusterTimeIsUnknown() {
         watch.look();
 
         assertThat(watch.trouble()).isEmpty();

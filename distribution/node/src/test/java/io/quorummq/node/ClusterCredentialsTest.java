@@ -57,7 +57,7 @@ final class ClusterCredentialsTest {
     }
 
     @Test
-    void usersAreTakenOverBesideThoseThatAreThere() throws IOException {
+    void importsUsersWithoutReplacingExistingCredentials() throws IOException {
         lead(ADMIN, ORDERS);
 
         assertThat(credentials.list())
@@ -67,7 +67,7 @@ final class ClusterCredentialsTest {
     }
 
     @Test
-    void whoWasRemovedDoesNotComeBack() throws IOException {
+    void doesNotReimportRemovedUser() throws IOException {
         lead(ADMIN);
         files.replace(ClusterFiles.CREDENTIALS, UTF_8.encode(credentials.without("admin")))
                 .join();
@@ -78,7 +78,7 @@ final class ClusterCredentialsTest {
     }
 
     @Test
-    void olderNodesAreNotGivenWhatTheyCannotRead() throws IOException {
+    void defersImportUntilFeatureLevelSupportsRoles() throws IOException {
         files.replace(ClusterFiles.CONFIGURATION, UTF_8.encode(new LastLeader("n0", BEHAVIOUR, 1).text()))
                 .join();
         lead(ADMIN);
@@ -91,7 +91,7 @@ final class ClusterCredentialsTest {
     }
 
     @Test
-    void hashesAreKnownBeforeClientsComeIn() throws IOException {
+    void detectsImportedHashesBeforeClientsConnect() throws IOException {
         assertThat(credentials.haveHashes()).isFalse();
 
         lead(new Credential("admin", HashedKey.make("admin", new SecureRandom())));

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 final class ClusterSessionsTest {
     @Test
-    void aNodeWithoutFilesAndLeaderKnowsItsOwnSessionsAndDeniesNoOther() {
+    void nodeWithoutFilesOrLeaderFindsLocalSessionsAndFailsOtherLookups() {
         var closed = new ClusterFiles(() -> {
             throw new IllegalStateException("not open");
         });

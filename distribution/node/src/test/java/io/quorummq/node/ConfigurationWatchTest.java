@@ -34,7 +34,7 @@ final class ConfigurationWatchTest {
     }
 
     @Test
-    void aChangeIsToldOnceItIsWritten() throws IOException {
+    void logsChangeOnceAfterFileStopsChanging() throws IOException {
         assertThat(watch.look()).isEmpty();
         write("<name>half</name>");
         assertThat(watch.look()).isEmpty();
@@ -49,7 +49,7 @@ final class ConfigurationWatchTest {
     }
 
     @Test
-    void aChangeThatNoNodeCouldStartWithIsNamed() throws IOException {
+    void reportsChangeThatWouldPreventStartup() throws IOException {
         write("<name>a</name>\n<max-disk-usage>900</max-disk-usage>");
         watch.look();
 

@@ -15,21 +15,21 @@ final class DiskWatchTest {
             DiskWatch.halting((code, reason, cause) -> happened.add("halted " + code), () -> happened.add("full"));
 
     @Test
-    void aWriteWithoutRoomIsNoFailure() {
+    void diskFullWriteDoesNotHaltProcess() {
         halt.halt(Halt.APPLY_FAILED, "entry 7", new IllegalStateException(new IOException("No space left on device")));
 
         assertThat(happened).containsExactly("full");
     }
 
     @Test
-    void itLooksMoreOftenWhereTheDiskCouldFillUpSoon() {
+    void checksMoreOftenWhenFreeSpaceIsLow() {
         assertThat(DiskWatch.pauseMillis(1L << 40)).isEqualTo(1000);
         assertThat(DiskWatch.pauseMillis(4L << 30)).isEqualTo(512);
         assertThat(DiskWatch.pauseMillis(-1)).isEqualTo(100);
     }
 
     @Test
-    void anyOtherFailureEndsTheProcess() {
+    void otherWriteFailuresHaltProcess() {
         halt.halt(Halt.LOG_FAILED, "entry 7", new IOException("Input/output error"));
         halt.halt(Halt.LOG_FAILED, "the group was closed", null);
 
@@ -37,7 +37,7 @@ final class DiskWatchTest {
     }
 
     @Test
-    void aFailedFsyncEndsTheProcessWhateverItsReason() {
+    void failedFsyncHaltsProcessEvenWhenDiskIsFull() {
         var failure = new IOException("No space left on device");
         failure.setStackTrace(new StackTraceElement[] {
             new StackTraceElement("sun.nio.ch.FileDispatcherImpl", "force0", null, -2),

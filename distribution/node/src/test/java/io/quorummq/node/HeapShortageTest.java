@@ -18,8 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class HeapShortageTest {
     @Test
-    void aNodeWithTooLittleHeapSaysWhatItNeedsAndWaitsBeforeItPassesOnTheLeadershipAgain(@TempDir Path directory)
-            throws Exception {
+    void reportsRequiredHeapAndPausesBeforeSteppingDownAgain(@TempDir Path directory) throws Exception {
         try (var leadership = new RehearsalLeadership(directory, InstantSource.system(), System::nanoTime)) {
             var files = new LeaderFiles(leadership.leadership(), leadership.store());
             var shortage = new HeapShortage(new MemoryBudget(32 << 20));

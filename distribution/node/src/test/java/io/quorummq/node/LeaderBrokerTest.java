@@ -30,7 +30,7 @@ final class LeaderBrokerTest {
      * transferred back to it.
      */
     @Test
-    void aBrokerHasItsPortsUntilItHasStopped() throws Exception {
+    void holdsPortsUntilBrokerHasStopped() throws Exception {
         var state = new StoreState("0", new LocalDisk(directory.resolve("state")), StoreSettings.DEFAULT);
         var change = new Change(Runnable::run);
         try (var files =

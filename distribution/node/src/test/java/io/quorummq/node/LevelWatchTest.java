@@ -56,14 +56,14 @@ final class LevelWatchTest {
     }
 
     @Test
-    void aNewClusterHasTheLevelOfItsFirstLeader() throws IOException {
+    void newClusterStartsAtLevelOfFirstLeader() throws IOException {
         leader("n1");
 
         assertThat(level.allows(NEW)).isTrue();
     }
 
     @Test
-    void theLevelRisesWhenEveryNodeIsKnownToBeNew() throws IOException {
+    void raisesLevelOnceAllNodesSupportIt() throws IOException {
         beginWithOldFiles();
         var files = leader("n1");
         var watch = watch("n1", Optional.of(files));
@@ -84,7 +84,7 @@ final class LevelWatchTest {
     }
 
     @Test
-    void theLevelIsKeptByWhoeverLeadsNext() throws IOException {
+    void nextLeaderPreservesLevel() throws IOException {
         beginWithOldFiles();
         nodes = List.of(NEW);
         var first = leader("n1");
@@ -102,14 +102,14 @@ final class LevelWatchTest {
     }
 
     @Test
-    void onlyTheLeaderAsks() throws IOException {
+    void onlyLeaderPollsOtherNodes() throws IOException {
         watch("n1", Optional.empty()).look();
 
         assertThat(questions).isZero();
     }
 
     @Test
-    void aLeadershipThatEndsMeanwhileRaisesNothing() throws IOException {
+    void doesNotRaiseLevelAfterLosingLeadership() throws IOException {
         beginWithOldFiles();
         nodes = List.of(NEW);
         var files = leader("n1");
@@ -122,7 +122,7 @@ final class LevelWatchTest {
     }
 
     @Test
-    void aNodeThatIsTooOldForTheClusterDoesNotLead() throws IOException {
+    void nodeBelowClusterLevelCannotBecomeLeader() throws IOException {
         var files = leader("n1");
         duties("n1").raise(files, NEW + 1).join();
 

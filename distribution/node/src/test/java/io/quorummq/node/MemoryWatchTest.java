@@ -24,7 +24,7 @@ final class MemoryWatchTest {
             "-XX:+UseG1GC -XX:+ExplicitGCInvokesConcurrent", "-XX:+UseSerialGC", "-XX:+UseParallelGC", "-XX:+UseZGC");
 
     @Test
-    void garbageRaisesNoAlarmLiveDataDoesAndTheAlarmClearsWhileIdle(@TempDir Path directory) throws Exception {
+    void alarmIgnoresGarbageFiresOnLiveDataAndClearsWhileIdle(@TempDir Path directory) throws Exception {
         var processes = new ArrayList<Process>();
         try {
             for (var collector : COLLECTORS) {

@@ -27,7 +27,7 @@ final class NodeLeaderTest {
             Optional::empty, () -> Optional.ofNullable(leading.get()), (node, service, request, limit) -> call, change);
 
     @Test
-    void anAnswerComesBack() {
+    void returnsResponseOfForwardedRequest() {
         var answer = leader.forward(REQUEST).orElseThrow();
 
         call.complete(new byte[] {2});
@@ -36,7 +36,7 @@ final class NodeLeaderTest {
     }
 
     @Test
-    void whatWasNotSentOrRefusedMayBeTriedAgain() {
+    void unsentRequestIsRetriable() {
         var answer = leader.forward(REQUEST).orElseThrow();
         call.completeExceptionally(new NotSentException("refused connection", new IOException()));
 
@@ -44,7 +44,7 @@ final class NodeLeaderTest {
     }
 
     @Test
-    void aRefusalIsNoUnknownOutcome() {
+    void rejectedRequestIsRetriable() {
         var answer = leader.forward(REQUEST).orElseThrow();
 
         call.completeExceptionally(new PeerRefusal("this node does not lead"));
@@ -53,7 +53,7 @@ final class NodeLeaderTest {
     }
 
     @Test
-    void anyOtherFailureLeavesTheFateUnknown() {
+    void otherFailuresLeaveOutcomeUnknown() {
         var answer = leader.forward(REQUEST).orElseThrow();
 
         call.completeExceptionally(new IOException("connection reset"));
@@ -62,7 +62,7 @@ final class NodeLeaderTest {
     }
 
     @Test
-    void aCallerThatGoesAwayIsPassedOn() {
+    void propagatesCancellationToLeader() {
         var answer = leader.forward(REQUEST).orElseThrow();
 
         answer.cancel(false);
@@ -71,7 +71,7 @@ final class NodeLeaderTest {
     }
 
     @Test
-    void aLeaderThatVanishedIsNotWaitedForWhenAnotherOneLeads() {
+    void timesOutForwardedRequestWhenAnotherLeaderIsElected() {
         var answer = leader.forward(REQUEST).orElseThrow();
 
         leading.set(null);
@@ -87,7 +87,7 @@ final class NodeLeaderTest {
     }
 
     @Test
-    void aLeaderThatIsStillLeadingMayTakeItsTime() {
+    void keepsWaitingWhileSameNodeRemainsLeader() {
         var answer = leader.forward(REQUEST).orElseThrow();
 
         leading.set(null);
@@ -100,7 +100,7 @@ final class NodeLeaderTest {
     }
 
     @Test
-    void whoeverWaitsForAChangeIsWokenByTheNextOne() {
+    void changeFutureCompletesOnNextLeaderChange() {
         var waited = leader.change();
 
         change.happened();

@@ -16,7 +16,7 @@ final class RehearsalTest {
     private Path directory;
 
     @Test
-    void aFollowerLeadsOnScratchFilesUntilItIsNotWantedAnyMore() throws Exception {
+    void warmsUpOnScratchFilesUntilNoLongerWanted() throws Exception {
         var configuration = BrokerConfiguration.read(Path.of("..", "..", "etc", "broker.xml"), directory);
         var rehearsal = new Rehearsal(directory, configuration, InstantSource.system(), new SecureRandom(), 2);
         var asked = new AtomicInteger();

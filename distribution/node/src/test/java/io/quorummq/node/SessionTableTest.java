@@ -12,7 +12,7 @@ final class SessionTableTest {
     private static final Instant NOW = Instant.ofEpochSecond(1000);
 
     @Test
-    void aUserPushesOutWhatIsOverAndTheirOwnOldestButNobodyElses() {
+    void evictsExpiredAndOwnOldestSessionsButNotThoseOfOthers() {
         var later = NOW.plusSeconds(1);
         var table = new SessionTable(
                 List.of(new Session("over", "support", NOW, "p"), new Session("other", "support", later, "p")));

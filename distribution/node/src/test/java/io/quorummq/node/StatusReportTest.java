@@ -24,7 +24,7 @@ final class StatusReportTest {
     private static final NodeAddress N3 = new NodeAddress("127.0.0.1", 7402);
 
     @Test
-    void everyMemberSaysHowItIsAndWhoeverIsSilentIsTold() {
+    void combinesMemberStatusesAndReportsUnresponsiveNodes() {
         var n2 = new StatusReport(CLUSTER, () -> own("n2", 90, "ok"), List::of, StatusReportTest::nobody);
         var n1 = new StatusReport(CLUSTER, () -> own("n1", 100, "ok"), List::of, (node, service, request, limit) -> {
             assertThat(service).isEqualTo(ClusterRequest.SERVICE);
@@ -48,7 +48,7 @@ final class StatusReportTest {
     }
 
     @Test
-    void whoWasAdmittedAndHasNotComeIsShownAsJoining() {
+    void showsAdmittedNodeAsJoining() {
         var admitted = new AdmissionRecord(
                 "n4", UUID.randomUUID(), new NodeAddress("127.0.0.1", 7403), null, AdmissionRecord.State.OPEN);
         var report = new StatusReport(
@@ -63,7 +63,7 @@ final class StatusReportTest {
     }
 
     @Test
-    void nodesOfTheFirstReleaseAreToldApart() {
+    void detectsNodesOfFirstRelease() {
         var leading = own("n1", 100, "ok");
         var levelTwo = new StatusReport.Own(
                 "0", "n1", 3, 2, leading.replica(), leading.members(), leading.entryBytes(), leading.warnings());

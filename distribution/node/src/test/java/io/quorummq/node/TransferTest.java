@@ -33,7 +33,7 @@ final class TransferTest {
             () -> CompletableFuture.completedFuture(null));
 
     @Test
-    void itIsDoneWhenTheNewLeaderServes() {
+    void completesWhenNewLeaderIsServing() {
         n1Says("n2", "ok");
         n1Says("n1", ReplicaStatus.OPENING);
         n1Says("n1", "ok");
@@ -45,7 +45,7 @@ final class TransferTest {
     }
 
     @Test
-    void whoCannotOpenItsPortsIsNotElected() {
+    void rejectsTargetThatCannotOpenItsPorts() {
         n1Says("n2", ReplicaStatus.CANNOT_SERVE + ": port 5672 is taken");
 
         assertThatThrownBy(() -> transfer.to(N1).join())
@@ -56,7 +56,7 @@ final class TransferTest {
     }
 
     @Test
-    void whoIsTooOldForTheClusterIsNotElected() {
+    void rejectsTargetBelowClusterFeatureLevel() {
         var refusal = new PeerRefusal("For input string: \"this node's version is too old for its cluster\"");
         var transfer = new Transfer(
                 (node, service, request, limit) -> CompletableFuture.failedFuture(refusal),
@@ -74,7 +74,7 @@ final class TransferTest {
      * again.
      */
     @Test
-    void whoGivesTheLeadershipBackIsNotAskedToTakeItAgain() {
+    void reportsTargetThatStepsDownWithoutTriggeringRetry() {
         n1Says("n2", "ok");
         n1Says("n1", ReplicaStatus.OPENING);
         n1Says("n3", "ok");

@@ -23,13 +23,13 @@ import org.junit.platform.launcher.listeners.TestExecutionSummary;
 final class RerunGuardTest {
     @ParameterizedTest
     @ValueSource(classes = {PortInUse.class, SlowMachine.class})
-    void aFailureOfTheEnvironmentIsRerun(Class<?> example) {
+    void rerunsEnvironmentFailure(Class<?> example) {
         assertThat(rerun(example).getTestsStartedCount()).isOne();
     }
 
     @ParameterizedTest
     @ValueSource(classes = {MissingMessage.class, OneBadInvocation.class, FailedFinalCheck.class})
-    void anyOtherFailureIsNotRerun(Class<?> example) {
+    void doesNotRerunOtherFailures(Class<?> example) {
         assertThat(rerun(example).getTestsStartedCount()).isZero();
     }
 

@@ -34,7 +34,7 @@ final class RerunPolicyTest {
 
     @ParameterizedTest
     @MethodSource("failures")
-    void onlyFailuresOfTheEnvironmentAreRerun(Throwable failure, boolean byDefault, boolean withTag) {
+    void allowsRerunOnlyForEnvironmentFailures(Throwable failure, boolean byDefault, boolean withTag) {
         assertThat(RerunPolicy.allowsRerun(failure, Set.of())).isEqualTo(byDefault);
         assertThat(RerunPolicy.allowsRerun(failure, Set.of(TestTag.create("timing"))))
                 .isEqualTo(withTag);

@@ -10,14 +10,14 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Isolated
 final class TestSeedTest {
     @Test
-    void aSecondAttemptGetsTheSameSeed() {
+    void secondAttemptGetsSameSeed() {
         var first = TestSeed.get();
 
         assertThat(TestSeed.get()).isEqualTo(first);
     }
 
     @Test
-    void theSystemPropertySetsTheSeed() {
+    void systemPropertyOverridesSeed() {
         var original = (Properties) System.getProperties().clone();
         System.setProperty("quorummq.test.seed", "-12345678901");
         try {

@@ -48,8 +48,7 @@ class BenchCommandTest {
         "tcp, 50, 10, --text",
         "tcp, 1, 1, --drain",
     })
-    void everyMessageOfAJmsRunIsCounted(String scheme, String outstanding, String ackEvery, String mode)
-            throws Exception {
+    void countsEveryMessageOfJmsRun(String scheme, String outstanding, String ackEvery, String mode) throws Exception {
         try (var broker = new PlainArtemis()) {
             int code = run(
                     "--endpoint=" + scheme + "://127.0.0.1:" + broker.port(),
@@ -78,7 +77,7 @@ class BenchCommandTest {
     }
 
     @Test
-    void twoTargetsTakeTurnsAndAreCompared() throws Exception {
+    void alternatesAndComparesTwoTargets() throws Exception {
         try (var broker = new PlainArtemis()) {
             int code = run(
                     "--target=first=amqp://127.0.0.1:" + broker.port(),
@@ -97,7 +96,7 @@ class BenchCommandTest {
 
     @ParameterizedTest
     @ValueSource(ints = {2, 7})
-    void aRateAndATimeBoundARun(int queues) throws Exception {
+    void rateAndDurationLimitRun(int queues) throws Exception {
         try (var broker = new PlainArtemis()) {
             int code = run(
                     "--endpoint=amqp://127.0.0.1:" + broker.port(),
@@ -117,7 +116,7 @@ class BenchCommandTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"--batch=1", "--batch=16", "--rate=2000", "--drain"})
-    void everyMessageOfACmqRunIsCounted(String option) throws IOException {
+    void countsEveryMessageOfCmqRun(String option) throws IOException {
         try (var server = new CmqQueueDouble().server()) {
             int code = run(
                     "--endpoint=" + server.endpoint(),
@@ -140,7 +139,7 @@ class BenchCommandTest {
     }
 
     @Test
-    void aLostMessageFailsTheRunAndIsTold() {
+    void lostMessageFailsRunAndIsReported() {
         var queue = new CmqQueueDouble();
         queue.losesTheNextMessage();
         try (var server = queue.server()) {
@@ -153,7 +152,7 @@ class BenchCommandTest {
     }
 
     @Test
-    void aRefusedSendFailsTheRunAndIsTold() {
+    void rejectedSendFailsRunAndIsReported() {
         var queue = new CmqQueueDouble();
         queue.refusesSends();
         try (var server = queue.server()) {
@@ -166,7 +165,7 @@ class BenchCommandTest {
 
     @ParameterizedTest
     @CsvSource({"--repeat-throttled, 0", "--batch=1, 1"})
-    void aThrottledSendIsRepeatedOnRequest(String option, int exitCode) {
+    void retriesThrottledSendOnlyWhenRequested(String option, int exitCode) {
         var queue = new CmqQueueDouble();
         queue.throttles(5);
         try (var server = queue.server()) {
@@ -178,7 +177,7 @@ class BenchCommandTest {
 
     @ParameterizedTest
     @CsvSource({"amqp, --outstanding=1", "tcp, --outstanding=50"})
-    void delayedMessagesOfAJmsRunAreTimed(String scheme, String outstanding) throws Exception {
+    void measuresLatenessOfDelayedJmsMessages(String scheme, String outstanding) throws Exception {
         try (var broker = new PlainArtemis()) {
             int code = run(
                     "--endpoint=" + scheme + "://127.0.0.1:" + broker.port(),
@@ -203,7 +202,7 @@ class BenchCommandTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"--delay-from=send", "--delay-from=start"})
-    void delayedMessagesOfACmqRunAreTimed(String from) {
+    void measuresLatenessOfDelayedCmqMessages(String from) {
         try (var server = new CmqQueueDouble().server()) {
             int code = run(
                     "--endpoint=" + server.endpoint(),
@@ -227,7 +226,7 @@ class BenchCommandTest {
     }
 
     @Test
-    void aMessageBeforeItsTimeFailsTheRunAndIsTold() {
+    void earlyMessageFailsRunAndIsReported() {
         var queue = new CmqQueueDouble();
         queue.deliversEarly();
         try (var server = queue.server()) {
@@ -240,7 +239,7 @@ class BenchCommandTest {
     }
 
     @Test
-    void delayedSendsAreComparedWithOthersAndTheServerIsLookedAt() throws Exception {
+    void comparesDelayedWithPlainSendsAndProbesServer() throws Exception {
         Files.write(directory.resolve("journal"), new byte[2_000_000]);
         try (var broker = new PlainArtemis()) {
             int code = run(
@@ -264,7 +263,7 @@ class BenchCommandTest {
 
     @ParameterizedTest
     @CsvSource({"1, PublishMessage, 20", "5, BatchPublishMessage, 4"})
-    void whatIsPublishedIsCountedAndTheTopicIsGoneInTheEnd(int batch, String action, int calls) {
+    void countsPublishedMessagesAndDeletesTopicAfterwards(int batch, String action, int calls) {
         try (var server = new CmqQueueDouble().server()) {
             int code = run(
                     "--endpoint=" + server.endpoint(),
@@ -292,7 +291,7 @@ class BenchCommandTest {
     }
 
     @Test
-    void aBrokerThatIsNotThereIsNamed() throws IOException {
+    void reportsUnreachableBroker() throws IOException {
         int code = run("--endpoint=amqp://127.0.0.1:1", "--messages=1", "--json");
 
         assertThat(code).isEqualTo(1);
@@ -326,13 +325,13 @@ class BenchCommandTest {
             --server-heap            | --server-heap requires a --server-pid for target server
             --user=x                 | --user and --password must be specified together
             """)
-    void aWrongOptionSaysWhatIsAllowed(String option, String text) {
+    void invalidOptionErrorStatesAllowedValues(String option, String text) {
         assertThat(run(option)).isEqualTo(2);
         assertThat(err.toString()).contains(text);
     }
 
     @Test
-    void aCmqTargetWithoutCredentialIsRefusedBeforeAnythingRuns() {
+    void rejectsCmqTargetWithoutCredentialBeforeRunning() {
         assertThat(execute(Map.of(), "--messages=1")).isEqualTo(2);
         assertThat(err.toString()).contains("QUORUMMQ_SECRET_ID");
     }

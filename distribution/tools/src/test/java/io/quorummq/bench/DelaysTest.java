@@ -16,7 +16,7 @@ class DelaysTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
 
     @Test
-    void delaysAreDrawnEvenlyFromTheWholeRangeInWholeUnits() {
+    void delaysAreUniformOverRangeInWholeUnits() {
         var drawn = drawn(delays("3s..6s", Delays.From.SEND, 7), 4000);
 
         for (int seconds = 3; seconds <= 6; seconds++) {
@@ -26,7 +26,7 @@ class DelaysTest {
     }
 
     @Test
-    void theSameSeedDrawsTheSameDelays() {
+    void sameSeedProducesSameDelays() {
         var first = drawn(delays("1s..90d", Delays.From.SEND, 7), 100);
 
         assertThat(drawn(delays("1s..90d", Delays.From.SEND, 7), 100)).isEqualTo(first);
@@ -34,7 +34,7 @@ class DelaysTest {
     }
 
     @Test
-    void aDelayFromTheStartShrinksWithTheAgeOfTheRoundButNeverEndsTooEarly() {
+    void delayFromStartShrinksOverTimeButNeverEndsEarly() {
         var delays = delays("10s", Delays.From.START, 7);
 
         assertThat(delays.left(0, 0, Duration.ZERO)).hasSeconds(10);
@@ -53,7 +53,7 @@ class DelaysTest {
         "1h..90d, 3600000, 7776000000, 1h..90d",
         "0s..1500ms, 0, 1500, 0s..1500ms",
     })
-    void aRangeIsReadWithItsUnits(String text, long from, long to, String shown) {
+    void parsesRangeWithUnits(String text, long from, long to, String shown) {
         var range = DelayRange.parse("--delay=" + text, text);
 
         assertThat(range.from()).hasMillis(from);
@@ -70,7 +70,7 @@ class DelaysTest {
         "2s..1s, FROM not longer than TO",
         "1s..366d, to 365d",
     })
-    void aWrongRangeSaysWhatIsAllowed(String text, String allowed) {
+    void invalidRangeErrorStatesAllowedValues(String text, String allowed) {
         assertThatThrownBy(() -> DelayRange.parse("--delay=" + text, text))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageStartingWith("--delay=" + text + ", allowed: ")

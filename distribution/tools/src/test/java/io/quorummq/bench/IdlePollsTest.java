@@ -27,7 +27,7 @@ class IdlePollsTest {
     private final CountDownLatch seen = new CountDownLatch(1);
 
     @Test
-    void everyPollWaitsWhileTheServerIsLookedAt() throws IOException {
+    void allPollsAreWaitingWhileServerIsMeasured() throws IOException {
         try (var server = new CmqServerDouble(this::heldUntilSeen)) {
             var outcome = idlePolls(server).run(InstantSource.system(), new Random(1));
 
@@ -41,7 +41,7 @@ class IdlePollsTest {
     }
 
     @Test
-    void aPollThatIsAnsweredAtOnceIsNoIdlePoll() throws IOException {
+    void immediatelyAnsweredPollDoesNotCountAsIdle() throws IOException {
         seen.countDown();
         try (var server = new CmqServerDouble(call -> "ReceiveMessage".equals(call.get("Action")) ? NO_MESSAGE : OK)) {
             var outcome = idlePolls(server).run(InstantSource.system(), new Random(1));

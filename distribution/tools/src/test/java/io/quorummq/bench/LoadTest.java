@@ -16,7 +16,7 @@ class LoadTest {
     private Instant wall = Instant.parse("2026-03-01T12:00:00Z");
 
     @Test
-    void aStallShowsInEveryMessageThatWasDueInIt() {
+    void stallAddsLatencyToEveryMessageDueDuringIt() {
         var load = begun(settings(OptionalDouble.of(10), OptionalLong.empty()));
         var schedule = load.schedule(0, 1);
 
@@ -33,7 +33,7 @@ class LoadTest {
     }
 
     @Test
-    void whatWasDueBeforeTheEndIsSentHoweverLate() {
+    void sendsMessagesDueBeforeEndEvenWhenLate() {
         var load = begun(settings(OptionalDouble.of(10), OptionalLong.empty()));
         var schedule = load.schedule(0, 1);
 
@@ -44,7 +44,7 @@ class LoadTest {
     }
 
     @Test
-    void aNumberOfMessagesIsNeverExceeded() {
+    void neverExceedsMessageLimit() {
         var load = begun(settings(OptionalDouble.empty(), OptionalLong.of(20)));
 
         assertThat(load.grant(16, clock.now())).isEqualTo(16);
@@ -53,7 +53,7 @@ class LoadTest {
     }
 
     @Test
-    void lossDuplicatesAndMessagesOfOthersAreToldApart() {
+    void distinguishesLostDuplicateAndForeignMessages() {
         var load = begun(settings(OptionalDouble.empty(), OptionalLong.empty()));
         for (int number = 0; number < 3; number++) {
             load.confirmed(0, number, clock.now());
@@ -77,7 +77,7 @@ class LoadTest {
     }
 
     @Test
-    void aStampSurvivesTheBodyWhichHasTheWantedSize() {
+    void bodyHasRequestedSizeAndCarriesStamp() {
         var load = begun(settings(OptionalDouble.empty(), OptionalLong.empty()));
 
         var body = load.body(3, 123_456_789, new Timing(Duration.ZERO, -5, 9));
@@ -89,7 +89,7 @@ class LoadTest {
     }
 
     @Test
-    void aDelayedMessageIsLateFromItsDueTime() {
+    void measuresLatenessFromDueTime() {
         var load = delayed(Duration.ofSeconds(10));
         var body = body(load, 0);
         assertThat(load.lastEvent() - clock.now())
@@ -106,7 +106,7 @@ class LoadTest {
     }
 
     @Test
-    void aMessageIsEarlyByMoreThanTheMillisecondOfItsTimes() {
+    void countsMessageAsEarlyOnlyBeyondOneMillisecond() {
         var load = delayed(Duration.ofSeconds(10));
         var first = body(load, 0);
         var second = body(load, 1);
@@ -121,7 +121,7 @@ class LoadTest {
     }
 
     @Test
-    void aWallClockThatIsSetForwardMakesNothingEarly() {
+    void wallClockJumpForwardDoesNotCountAsEarly() {
         var load = delayed(Duration.ofSeconds(10));
         var body = body(load, 0);
 
@@ -132,7 +132,7 @@ class LoadTest {
     }
 
     @Test
-    void whatIsDueBeforeItIsSentIsCounted() {
+    void countsMessagesAlreadyDueWhenSent() {
         var delays = delays(Duration.ofSeconds(10), Delays.From.START);
         var load = new Load(settings(OptionalDouble.empty(), OptionalLong.empty()), delays, clock, () -> wall, 42);
         load.begin();

@@ -14,26 +14,26 @@ class ProcessUsageTest {
     private static final String STATUS = "Name:\tjava\nVmPeak:\t 9 kB\nVmRSS:\t  102400 kB\nThreads:\t37\n";
 
     @Test
-    void cpuIsUserAndSystemTimeOfALineOfStat() {
+    void parsesCpuAsSumOfUserAndSystemTime() {
         assertThat(ProcessUsage.parse(STAT, STATUS)).isEqualTo(new ProcessUsage(13.0, 102_400, 37));
     }
 
     @Test
-    void aNameWithBlanksAndParenthesesShiftsNothing() {
+    void parsesProcessNameWithSpacesAndParentheses() {
         var odd = STAT.replace("(java)", "(a b) c)");
 
         assertThat(ProcessUsage.parse(odd, STATUS).threads()).isEqualTo(37);
     }
 
     @Test
-    void aProcessThatIsGoneIsNamed() {
+    void reportsMissingProcess() {
         assertThatThrownBy(() -> ProcessUsage.of(List.of(99_999_999L)))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("process 99999999 is not running");
     }
 
     @Test
-    void noProcessesUseNothing() throws IOException {
+    void emptyProcessListHasZeroUsage() throws IOException {
         assertThat(ProcessUsage.of(List.of())).isEqualTo(new ProcessUsage(0, 0, 0));
     }
 }

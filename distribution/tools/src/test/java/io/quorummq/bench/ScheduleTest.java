@@ -9,13 +9,13 @@ class ScheduleTest {
     private static final long SECOND = 1_000_000_000;
 
     @Test
-    void withoutARateASendIsDueWhenItIsAskedFor() {
+    void sendIsDueImmediatelyWithoutRateLimit() {
         assertThat(Schedule.unlimited().due(7, 123)).isEqualTo(123);
         assertThat(Schedule.unlimited().isPaced()).isFalse();
     }
 
     @Test
-    void producersShareARateEvenlyAndOutOfStep() {
+    void producersShareRateEvenlyWithStaggeredTimes() {
         var first = Schedule.share(0, 1000, 1, 0, 4);
         var third = Schedule.share(0, 1000, 1, 2, 4);
 
@@ -26,14 +26,14 @@ class ScheduleTest {
     }
 
     @Test
-    void aBatchIsDueOnceForAllItsMessages() {
+    void batchHasOneDueTimeForAllMessages() {
         var schedule = Schedule.share(0, 1600, 16, 0, 1);
 
         assertThat(schedule.due(100, 0)).isEqualTo(SECOND);
     }
 
     @Test
-    void aStallMovesNoLaterDueTime() {
+    void stallDoesNotShiftLaterDueTimes() {
         var schedule = Schedule.share(-5 * SECOND, 1, 1, 0, 1);
 
         assertThat(schedule.due(3, 100 * SECOND)).isEqualTo(-2 * SECOND);

@@ -23,7 +23,7 @@ class ServerProbeTest {
     private Path directory = Path.of("");
 
     @Test
-    void theDiskIsTheSumOfAllFilesBelow() throws Exception {
+    void diskUsageIsSumOfAllNestedFiles() throws Exception {
         Files.write(directory.resolve("one"), new byte[1000]);
         Files.write(Files.createDirectories(directory.resolve("a/b")).resolve("two"), new byte[234]);
 
@@ -33,7 +33,7 @@ class ServerProbeTest {
     }
 
     @Test
-    void whatAJavaHeapHoldsShowsAfterACollection() throws Exception {
+    void measuresLiveHeapAfterCollection() throws Exception {
         var probe = new ServerProbe(THIS_PROCESS, List.of(), true);
         long before = probe.look().orElseThrow().heapBytes().orElseThrow();
         var held = new byte[32 << 20];
@@ -46,12 +46,12 @@ class ServerProbeTest {
     }
 
     @Test
-    void nobodyIsDisturbedUnlessAskedFor() throws Exception {
+    void doesNotProbeServerUnlessRequested() throws Exception {
         assertThat(new ServerProbe(THIS_PROCESS, List.of(), false).look()).isEmpty();
     }
 
     @Test
-    void theTotalOfAHistogramIsFound() throws IOException {
+    void parsesTotalOfClassHistogram() throws IOException {
         var histogram = """
                 4711:
                  num     #instances         #bytes  class name (module)
@@ -64,7 +64,7 @@ class ServerProbeTest {
     }
 
     @Test
-    void aProcessWithoutAHeapToSeeIsNamed() {
+    void reportsProcessWhoseHeapCannotBeInspected() {
         assertThatThrownBy(() -> JavaHeap.parse(4711, "4711:\nUnable to open socket file\n"))
                 .isInstanceOf(IOException.class)
                 .hasMessage("unexpected output from jcmd 4711 GC.class_histogram: Unable to open socket file");

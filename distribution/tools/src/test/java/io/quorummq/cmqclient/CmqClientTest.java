@@ -31,7 +31,7 @@ class CmqClientTest {
             "{\"code\":0,\"message\":\"\",\"codeDesc\":\"Success\",\"requestId\":\"17\",\"clientRequestId\":0";
 
     @Test
-    void aSendIsSignedWithTheCommonParametersAndGivesTheMessageId() {
+    void sendIsSignedWithCommonParametersAndReturnsMessageId() {
         try (var server = CmqServerDouble.answering(OK + ",\"msgId\":\"42\"}");
                 var client = client(server)) {
             var msgId = client.sendMessage("orders", "a b&c=d+ü€😀\n%", Duration.ofSeconds(7))
@@ -50,7 +50,7 @@ class CmqClientTest {
     }
 
     @Test
-    void twoCallsNeverCarryTheSameNonce() {
+    void eachCallUsesDistinctNonce() {
         try (var server = CmqServerDouble.answering(OK + "}");
                 var client = client(server)) {
             client.clearQueue("q").join();
@@ -61,7 +61,7 @@ class CmqClientTest {
     }
 
     @Test
-    void aBatchNumbersItsBodiesFromOneAndGivesTheIdsInOrder() {
+    void batchNumbersBodiesFromOneAndReturnsIdsInOrder() {
         try (var server = CmqServerDouble.answering(OK + ",\"msgList\":[{\"msgId\":\"1\"},{\"msgId\":\"2\"}]}");
                 var client = client(server)) {
             var bodies = List.of("b1", "b2", "b3", "b4", "b5", "b6", "b7", "b8", "b9", "b10");
@@ -76,7 +76,7 @@ class CmqClientTest {
     }
 
     @Test
-    void aReceivedMessageHasAllItsMembers() {
+    void parsesAllFieldsOfReceivedMessage() {
         var message =
                 ",\"msgBody\":\"hi \\\"you\\\"\",\"msgId\":\"5\",\"receiptHandle\":\"99\",\"enqueueTime\":1795521600,"
                         + "\"firstDequeueTime\":1795521601,\"nextVisibleTime\":1795521631,\"dequeueCount\":2}";
@@ -92,7 +92,7 @@ class CmqClientTest {
     }
 
     @Test
-    void noMessageIsAnEmptyAnswerAndNotAFailure() {
+    void noMessageResponseYieldsEmptyResult() {
         try (var server = CmqServerDouble.answering(
                         "{\"code\":7000,\"message\":\"(10200)no message\",\"requestId\":\"1\"}");
                 var client = client(server)) {
@@ -103,7 +103,7 @@ class CmqClientTest {
     }
 
     @Test
-    void aBatchDeleteNamesTheHandlesThatDeletedNothing() {
+    void batchDeleteReturnsFailedHandles() {
         var partial = "{\"code\":6010,\"message\":\"(10150)delete message partially"
                 + " failed\",\"requestId\":\"1\",\"errorList\":[{\"code\":4430,\"message\":\"(10260)receipt handle is"
                 + " invalid\",\"receiptHandle\":\"8\"}]}";
@@ -115,7 +115,7 @@ class CmqClientTest {
     }
 
     @Test
-    void aRefusalHasCodeModuleCodeTextAndRequestId() {
+    void errorResponseHasCodeModuleCodeTextAndRequestId() {
         var refused = "{\"code\":4440,\"message\":\"(10100)queue is not existed, or deleted\",\"requestId\":\"77\"}";
         try (var server = CmqServerDouble.answering(refused);
                 var client = client(server)) {
@@ -129,7 +129,7 @@ class CmqClientTest {
     }
 
     @Test
-    void aWrongKeyIsRefusedByTheServerDouble() {
+    void fakeServerRejectsWrongKey() {
         try (var server = CmqServerDouble.answering(OK + "}");
                 var client = new CmqClient(
                         server.endpoint(),
@@ -142,7 +142,7 @@ class CmqClientTest {
     }
 
     @Test
-    void aListingHasItsPageAndTheTotal() {
+    void listingContainsPageAndTotalCount() {
         try (var server = CmqServerDouble.answering(
                         OK + ",\"totalCount\":2,\"queueList\":[{\"queueId\":\"queue-1\",\"queueName\":\"a\"}]}");
                 var client = client(server)) {
@@ -156,7 +156,7 @@ class CmqClientTest {
     }
 
     @Test
-    void queueAttributesKeepEveryMemberOfTheAnswer() {
+    void queueAttributesKeepAllResponseMembers() {
         try (var server = CmqServerDouble.answering(
                         OK
                                 + ",\"activeMsgNum\":3,\"inactiveMsgNum\":2,\"delayMsgNum\":1,\"deadLetterPolicy\":\"{}\",\"tags\":[]}");
@@ -170,7 +170,7 @@ class CmqClientTest {
     }
 
     @Test
-    void createQueueSendsTheAttributesItIsGiven() {
+    void createQueueSendsGivenAttributes() {
         try (var server = CmqServerDouble.answering(OK + ",\"queueId\":\"queue-abcdefgh\"}");
                 var client = client(server)) {
             assertThat(client.createQueue("q", Map.of("visibilityTimeout", "5")).join())
@@ -180,7 +180,7 @@ class CmqClientTest {
     }
 
     @Test
-    void aLongPollOutlastsTheTimeOfAnOrdinaryAnswer() {
+    void longPollMayExceedOrdinaryResponseTimeout() {
         var never = new CompletableFuture<String>();
         var quick = new CmqClientSettings(4, 4, Duration.ofMillis(200), 4);
         try (var server = new CmqServerDouble(call -> never.completeOnTimeout(
@@ -194,7 +194,7 @@ class CmqClientTest {
     }
 
     @Test
-    void aSendIsGivenUpWhenItsOwnTimeIsOverAndNotThatOfALongPoll() {
+    void sendUsesOrdinaryTimeoutRatherThanLongPollTimeout() {
         var never = new CompletableFuture<String>();
         var quick = new CmqClientSettings(4, 4, Duration.ofMillis(200), 4);
         try (var server = new CmqServerDouble(call -> never.join());
@@ -207,7 +207,7 @@ class CmqClientTest {
     }
 
     @Test
-    void aBlockingClientDoesNotSendAgainWhenItsConnectionBreaks() throws Exception {
+    void blockingClientDoesNotResendAfterConnectionFailure() throws Exception {
         try (var server = new ServerSocket(0, 2, InetAddress.getLoopbackAddress());
                 var client = CmqClient.blocking(
                         URI.create("http://127.0.0.1:" + server.getLocalPort()),
@@ -227,7 +227,7 @@ class CmqClientTest {
     }
 
     @Test
-    void anEndpointThatNobodyServesIsNamed() throws IOException {
+    void reportsUnreachableEndpoint() throws IOException {
         int port;
         try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             port = socket.getLocalPort();
@@ -241,7 +241,7 @@ class CmqClientTest {
     }
 
     @Test
-    void anAnswerThatIsNotCmqsIsATransportFailure() {
+    void nonCmqResponseIsTransportFailure() {
         try (var server = CmqServerDouble.answering("<html>");
                 var client = client(server)) {
             assertThat(failure(client.clearQueue("q")))
@@ -257,7 +257,7 @@ class CmqClientTest {
     }
 
     @Test
-    void callsBeyondTheBoundFailAtOnceAndSaySo() {
+    void callsBeyondLimitFailImmediately() {
         var hold = new CompletableFuture<String>();
         try (var server = new CmqServerDouble(call -> hold.join());
                 var client = client(server.endpoint(), new CmqClientSettings(1, 1, Duration.ofSeconds(20), 4))) {
@@ -271,7 +271,7 @@ class CmqClientTest {
     }
 
     @Test
-    void anEndpointOfAnotherSchemeIsRefusedWithWhatIsAllowed() {
+    void rejectsUnsupportedSchemeAndStatesAllowedFormat() {
         assertThatThrownBy(() -> client(URI.create("tcp://127.0.0.1:61616"), CmqClientSettings.DEFAULT))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("endpoint=tcp://127.0.0.1:61616")

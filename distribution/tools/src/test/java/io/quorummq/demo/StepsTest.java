@@ -14,7 +14,7 @@ final class StepsTest {
     private final StringWriter seen = new StringWriter();
 
     @Test
-    void aStepThatTakesLongSaysWhatItWaitsFor() throws Exception {
+    void slowStepPrintsWhatItIsWaitingFor() throws Exception {
         var steps = new Steps(new PrintWriter(seen), System::nanoTime, Duration.ofMillis(5));
         var asked = new CountDownLatch(3);
 

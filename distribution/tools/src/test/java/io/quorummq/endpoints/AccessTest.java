@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 final class AccessTest {
     /** Ensures that the tests use the same URLs that the manual gives to users. */
     @Test
-    void theManualGivesTheSameAddresses() throws Exception {
+    void manualDocumentsSameUrls() throws Exception {
         var manual = Files.readString(Path.of("..", "..", "docs", "clients.md"));
 
         assertThat(manual)

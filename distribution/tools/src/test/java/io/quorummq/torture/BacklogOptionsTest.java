@@ -13,12 +13,12 @@ import picocli.CommandLine;
 
 final class BacklogOptionsTest {
     @Test
-    void withoutOptionsTheBacklogIsLargerThanTheDefaultHeap() {
+    void defaultBacklogIsLargerThanDefaultHeap() {
         assertThat(size()).isEqualTo(new BacklogSize(12, 25 << 20, List.of(50 << 10)));
     }
 
     @Test
-    void sizesAreInBytesOrHaveAUnit() {
+    void parsesSizesWithAndWithoutUnit() {
         assertThat(size("--backlog-queues=100", "--backlog-queue-size=3G", "--backlog-bodies=200,10k,1M"))
                 .isEqualTo(new BacklogSize(100, 3L << 30, List.of(200, 10 << 10, 1 << 20)));
     }
@@ -34,7 +34,7 @@ final class BacklogOptionsTest {
                 "--backlog-bodies=11",
                 "--backlog-bodies=2M"
             })
-    void anErrorNamesTheOptionAndWhatIsAllowed(String option) {
+    void errorNamesOptionAndAllowedValues(String option) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> size(option))
                 .withMessageStartingWith(option + ", allowed: ");

@@ -23,7 +23,7 @@ final class DeletedPageTest {
     private static final long PAGE = 99;
 
     @Test
-    void aPageThatIsDeletedWhileItIsReadIsEmptyAndCostsNoLeadership(@TempDir Path directory) throws Exception {
+    void pageDeletedDuringReadIsEmptyAndDoesNotEndLeadership(@TempDir Path directory) throws Exception {
         try (var held = HeldEngine.start(directory)) {
             var log = held.log();
             send(held.fixture());

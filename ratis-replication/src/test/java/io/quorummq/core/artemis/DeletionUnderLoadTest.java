@@ -74,7 +74,7 @@ final class DeletionUnderLoadTest {
     }
 
     @Test
-    void aQueueIsGoneAtOnceHoweverManySendToIt() throws Exception {
+    void queueIsDeletedPromptlyDespiteManyProducers() throws Exception {
         var bystander = create(BYSTANDER);
         send(bystander, "stays");
         var orders = create(ORDERS);

@@ -27,7 +27,7 @@ final class NewBindingTest {
     Path directory;
 
     @Test
-    void noMessageIsRoutedToAQueueThatIsNotDurable() throws Exception {
+    void noMessageIsRoutedToQueueBeforeItsBindingIsDurable() throws Exception {
         var limits = new WritingLimits(
                 256 << 10, 1 << 20, 4, 64L << 20, TimeUnit.SECONDS.toNanos(10), TimeUnit.SECONDS.toNanos(60));
         try (var log = new HeldLog(directory.resolve("files"), limits);

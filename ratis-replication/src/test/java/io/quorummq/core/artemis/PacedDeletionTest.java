@@ -26,7 +26,7 @@ final class PacedDeletionTest {
     private static final int BODY_BYTES = 30_000;
 
     @Test
-    void aDeletionReadsNoFurtherWhileNothingOfItIsStored(@TempDir Path directory) throws Exception {
+    void deletionStopsReadingWhileItsWritesAreUncommitted(@TempDir Path directory) throws Exception {
         try (var held = HeldEngine.start(directory)) {
             var log = held.log();
             send(held.fixture());

@@ -29,7 +29,7 @@ final class PageOrderTest {
     Path directory;
 
     @Test
-    void aMessageThatIsHeldUntilItIsCommittedDoesNotPassThoseBeforeIt() throws Exception {
+    void messageHeldUntilCommitDoesNotOvertakeEarlierMessages() throws Exception {
         try (var held = HeldEngine.start(directory)) {
             var log = held.log();
             var fixture = held.fixture();

@@ -50,7 +50,7 @@ final class CompactionTest {
     }
 
     @Test
-    void sendersWaitBehindAMegabyteAtMostAndAllRecordsAreKept() throws Exception {
+    void producersWaitBehindAtMostOneMegabyteAndAllRecordsAreKept() throws Exception {
         log.hold();
         var compaction = compact();
 

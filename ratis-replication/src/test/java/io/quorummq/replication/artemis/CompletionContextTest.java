@@ -17,7 +17,7 @@ final class CompletionContextTest {
     private final List<String> told = new ArrayList<>();
 
     @Test
-    void aFailureIsToldOnTheExecutorAndNotUnderTheLockOfTheContext() {
+    void failureIsReportedOnExecutorWithoutContextLock() {
         var context = new CompletionContext(tasks::add);
         context.storeLineUp();
         context.executeOnCompletion(teller(context));
@@ -30,7 +30,7 @@ final class CompletionContextTest {
     }
 
     @Test
-    void whoComesAfterTheFailureIsToldToo() {
+    void callbackRegisteredAfterFailureIsNotified() {
         var context = new CompletionContext(tasks::add);
         context.onError(6, "the leadership is over");
 
@@ -41,7 +41,7 @@ final class CompletionContextTest {
     }
 
     @Test
-    void aSuccessIsToldAsBefore() {
+    void successIsReportedNormally() {
         var context = new CompletionContext(tasks::add);
         context.storeLineUp();
         context.executeOnCompletion(teller(context));
@@ -54,7 +54,7 @@ final class CompletionContextTest {
     }
 
     @Test
-    void aFailureIsToldAlsoWhenTheExecutorTakesNothingAnyMore() {
+    void failureIsReportedEvenWhenExecutorRejectsTasks() {
         Executor ended = task -> {
             throw new RejectedExecutionException("shut down");
         };

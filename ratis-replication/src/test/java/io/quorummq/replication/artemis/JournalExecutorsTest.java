@@ -59,7 +59,7 @@ final class JournalExecutorsTest {
     }
 
     @Test
-    void whoAppendsARecordWritesItAndCompactingIsLeftToTheEngine() throws Exception {
+    void appendRunsOnCallingThreadAndCompactionOnEngineExecutor() throws Exception {
         for (var start = 0; start < 2; start++) {
             journal.start();
             journal.loadInternalOnly();

@@ -14,7 +14,7 @@ final class JournalLoadingTest {
     private static final long MESSAGE_BYTES = JournalFootprint.heapBytes(message(0));
 
     @Test
-    void deletedAndRolledBackRecordsDoNotAddUpInTheEstimate() {
+    void estimateExcludesDeletedAndRolledBackRecords() {
         var footprint = new JournalFootprint(JournalFootprint::heapBytes, 1 << 20);
 
         footprint.onReadAddRecordTX(1, message(1));
@@ -31,7 +31,7 @@ final class JournalLoadingTest {
     }
 
     @Test
-    void deletedRecordsAreDroppedWhileTheJournalIsRead() {
+    void deletedRecordsAreDroppedWhileJournalIsRead() {
         var records = new SparseArrayLinkedList<RecordInfo>();
         var loader = new PruningJournalLoader(records, new ArrayList<>(), null, 3 * MESSAGE_BYTES);
 

@@ -14,7 +14,7 @@ final class PageAnswersTest {
     private final ArrayList<String> heard = new ArrayList<>();
 
     @Test
-    void aLaterWriteDoesNotStandInForAnEarlierOne() {
+    void laterWriteDoesNotCompleteEarlierOne() {
         var first = answers.expect(sender);
         tellWhenStored("first");
         var second = answers.expect(sender);
@@ -28,7 +28,7 @@ final class PageAnswersTest {
     }
 
     @Test
-    void aJournalRecordDoesNotStandInForAPageWrite() {
+    void journalWriteDoesNotCompletePageWrite() {
         var page = answers.expect(sender);
         tellWhenStored("page");
         sender.storeLineUp();
@@ -40,7 +40,7 @@ final class PageAnswersTest {
     }
 
     @Test
-    void nothingBehindAFailedWriteIsAcknowledged() {
+    void writesAfterFailedWriteAreNotAcknowledged() {
         var first = answers.expect(sender);
         tellWhenStored("first");
         var second = answers.expect(sender);

@@ -55,7 +55,7 @@ final class PageCleanupTest {
     private final PageSubscription subscription = cleanup.createSubscription(1, null, true);
 
     @Test
-    void whatWasConsumedOfAPageIsForgottenBehindTheDeletionOfItsFile() throws Exception {
+    void consumedStateIsDroppedOnlyAfterPageDeletionIsDurable() throws Exception {
         subscription.reloadPageInfo(PAGE);
 
         cleanup.onDeletePage(page());
@@ -66,7 +66,7 @@ final class PageCleanupTest {
     }
 
     @Test
-    void itIsRememberedWhenTheFileCannotBeDeletedAnyMore() throws Exception {
+    void consumedStateIsKeptWhenPageDeletionFails() throws Exception {
         subscription.reloadPageInfo(PAGE);
 
         cleanup.onDeletePage(page());
@@ -76,7 +76,7 @@ final class PageCleanupTest {
     }
 
     @Test
-    void theStartOfOneAddressWaitsForNothingThatAnotherHasWritten() throws Exception {
+    void loadingOneAddressDoesNotWaitForWritesOfAnother() throws Exception {
         var ofTheStart = context;
 
         cleanup.processReload();
@@ -86,7 +86,7 @@ final class PageCleanupTest {
     }
 
     @Test
-    void aPageThatIsBeingWrittenStaysUntilThatIsDoneWhereNoQueueReadsIt() {
+    void unreadPageIsKeptUntilPendingWriteCompletes() {
         var pages = new WrittenPages();
         var unread = new PageCleanup(pages.store(), storage);
 

@@ -14,7 +14,7 @@ final class PageCommitsTest {
     private final ArrayList<String> ran = new ArrayList<>();
 
     @Test
-    void everythingIsCommittedWhileNothingIsWritten() {
+    void allPositionsAreCommittedWhenNoWriteIsPending() {
         assertThat(commits.contain(new Position(7, 3))).isTrue();
         assertThat(commits.runWhenReached(new Position(7, 3), () -> ran.add("now")))
                 .isFalse();
@@ -22,7 +22,7 @@ final class PageCommitsTest {
     }
 
     @Test
-    void eachBatchIsCommittedWhenItsTurnComes() {
+    void batchesAreCommittedInOrder() {
         commits.begin(new Position(7, 3));
         commits.begin(new Position(8, 0));
         commits.begin(new Position(8, 2));
@@ -40,7 +40,7 @@ final class PageCommitsTest {
     }
 
     @Test
-    void whoWaitsIsToldOnceAndOnTheReadersThread() {
+    void waiterIsNotifiedOnceOnReaderThread() {
         commits.begin(new Position(1, 0));
         commits.begin(new Position(1, 2));
         assertThat(commits.runWhenReached(new Position(1, 2), () -> ran.add("third")))
@@ -61,7 +61,7 @@ final class PageCommitsTest {
     }
 
     @Test
-    void whatIsReadBeforeAnEarlierOneWasReleasedWaitsBehindIt() {
+    void laterReadWaitsBehindEarlierUnreleasedOne() {
         commits.begin(new Position(1, 0));
         assertThat(commits.runWhenReached(new Position(1, 0), () -> ran.add("first")))
                 .isTrue();

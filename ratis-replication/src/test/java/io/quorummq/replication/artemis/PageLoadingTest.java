@@ -23,7 +23,7 @@ final class PageLoadingTest {
     private final List<String> loaded = new ArrayList<>();
 
     @Test
-    void theNextLeaderLoadsThePagesOfAnAddressOnce(@TempDir Path directory) throws Exception {
+    void newLeaderLoadsPagesOfAddressOnce(@TempDir Path directory) throws Exception {
         try (var held = HeldEngine.start(directory)) {
             var fixture = held.fixture();
             try (var connection = fixture.core();

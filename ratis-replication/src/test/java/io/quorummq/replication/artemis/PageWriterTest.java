@@ -58,7 +58,7 @@ final class PageWriterTest {
     }
 
     @Test
-    void aMessageIsPendingAndUnansweredUntilTheLogHasIt() {
+    void messageIsPendingAndUnacknowledgedUntilCommitted() {
         send("a", 1, null);
         assertThat(writer.hasPendingIO()).isTrue();
 
@@ -75,7 +75,7 @@ final class PageWriterTest {
     }
 
     @Test
-    void twoBatchesAreUnderWayTogetherAndEachIsSeenWhenItIsCommitted() {
+    void twoBatchesCanBeInFlightAndEachBecomesVisibleOnCommit() {
         send("a", 1, null);
         runPageThread();
         send("b", 2, null);
@@ -95,7 +95,7 @@ final class PageWriterTest {
     }
 
     @Test
-    void whatComesWhileEnoughIsUnderWayIsOneBatch() {
+    void messagesArrivingAtInFlightLimitFormOneBatch() {
         for (var id = 1; id <= 10; id++) {
             send("a", id, null);
             runPageThread();
@@ -109,7 +109,7 @@ final class PageWriterTest {
     }
 
     @Test
-    void whenTheLeadershipEndsEveryBatchFailsAndNoneIsSeen() {
+    void leadershipLossFailsAllBatchesAndNoneBecomesVisible() {
         var tx = new ObservedTransaction(storage);
         send("a", 1, null);
         runPageThread();
@@ -128,7 +128,7 @@ final class PageWriterTest {
 
     @Test
     @Timeout(20)
-    void aProducerWaitsForItsWriteWhileAllAddressesTogetherHaveTooMuchPending() throws Exception {
+    void producerBlocksWhileGlobalWriteBacklogIsFull() throws Exception {
         pages.backlog.add(CREDIT_BYTES);
         var producer = new Thread(() -> send("a", 1, null));
 
@@ -143,7 +143,7 @@ final class PageWriterTest {
     }
 
     @Test
-    void aTransactionMayCommitWhenItsPagesAreWritten() {
+    void transactionMayCommitOnceItsPagesAreWritten() {
         var tx = new ObservedTransaction(storage);
         send("a", 1, tx);
         send("a", 2, tx);
@@ -156,7 +156,7 @@ final class PageWriterTest {
     }
 
     @Test
-    void aPageThatCannotBeWrittenEndsTheLeadership() {
+    void pageWriteFailureEndsLeadership() {
         pages.broken = true;
         send("a", 1, null);
         runPageThread();
@@ -169,7 +169,7 @@ final class PageWriterTest {
 
     @Test
     @Timeout(20)
-    void stoppingWritesWhatIsGatheredAndWaitsForItsCommit() throws Exception {
+    void stopFlushesPendingMessagesAndWaitsForCommit() throws Exception {
         send("a", 1, null);
 
         var stopping = new Thread(writer::stop);

@@ -71,7 +71,7 @@ final class RepeatedRequestTest {
 
     @ParameterizedTest
     @CsvSource({"core, plain", "core, paged", "amqp, plain", "amqp, paged"})
-    void aRepeatedSendIsAnsweredWhenTheFirstIsDurable(String protocol, String queue) throws Exception {
+    void retriedSendCompletesOnlyWhenFirstIsDurable(String protocol, String queue) throws Exception {
         try (var first = connect(protocol);
                 var second = connect(protocol)) {
             send(first, queue, "before", "0");
@@ -92,7 +92,7 @@ final class RepeatedRequestTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"core", "amqp"})
-    void aRepeatedSendFailsWhenTheFirstIsLost(String protocol) throws Exception {
+    void retriedSendFailsWhenFirstIsLost(String protocol) throws Exception {
         try (var first = connect(protocol);
                 var second = connect(protocol)) {
             send(first, PLAIN, "before", "0");
@@ -112,8 +112,7 @@ final class RepeatedRequestTest {
 
     @ParameterizedTest
     @CsvSource({"core, plain", "core, paged", "amqp, plain", "amqp, paged"})
-    void aRepeatedTransactionStoresNothingTwiceAndIsNotToldThatItIsStored(String protocol, String queue)
-            throws Exception {
+    void retriedTransactionIsNeitherStoredTwiceNorConfirmedEarly(String protocol, String queue) throws Exception {
         try (var first = connect(protocol);
                 var second = connect(protocol)) {
             send(first, queue, "before", "0");
@@ -145,7 +144,7 @@ final class RepeatedRequestTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"core", "amqp"})
-    void theFirstOfTwoOpenTransactionsWithOneIdStoresIt(String protocol) throws Exception {
+    void firstCommitOfTwoTransactionsWithSameIdWins(String protocol) throws Exception {
         try (var connection = connect(protocol);
                 var first = connection.createSession(Session.SESSION_TRANSACTED);
                 var second = connection.createSession(Session.SESSION_TRANSACTED)) {
@@ -160,7 +159,7 @@ final class RepeatedRequestTest {
     }
 
     @Test
-    void aRefusedSendLeavesItsIdUnused() throws Exception {
+    void rejectedSendDoesNotConsumeDuplicateId() throws Exception {
         try (var connection = connect("amqp")) {
             send(connection, PLAIN, "before", "0");
             assertThatThrownBy(() -> {
@@ -182,7 +181,7 @@ final class RepeatedRequestTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void aBranchThatIsBeingEndedIsInDoubtUntilItIsDurable(boolean isCommitted) throws Exception {
+    void completingBranchStaysInDoubtUntilDurable(boolean isCommitted) throws Exception {
         try (var connection = fixture.xa();
                 var other = fixture.xa();
                 var session = connection.createXASession();
@@ -211,7 +210,7 @@ final class RepeatedRequestTest {
     }
 
     @Test
-    void aRepeatedPrepareIsAnsweredWhenTheFirstIsDurable() throws Exception {
+    void retriedPrepareCompletesOnlyWhenFirstIsDurable() throws Exception {
         try (var connection = fixture.xa();
                 var other = fixture.xa();
                 var session = connection.createXASession();
@@ -232,7 +231,7 @@ final class RepeatedRequestTest {
 
     /** Simulates a transaction manager that has timed out waiting for the first response. */
     @Test
-    void aRepeatedPrepareIsAnsweredThoughTheBranchIsRolledBackMeanwhile() throws Exception {
+    void retriedPrepareCompletesDespiteConcurrentRollback() throws Exception {
         try (var connection = fixture.xa();
                 var other = fixture.xa();
                 var third = fixture.xa();
@@ -262,7 +261,7 @@ final class RepeatedRequestTest {
 
     /** Simulates a transaction manager that has lost its state. */
     @Test
-    void aBranchWhoseEndWasRefusedCanStillBeCommitted() throws Exception {
+    void branchCanBeCommittedAfterRejectedOnePhaseCommit() throws Exception {
         try (var connection = fixture.xa();
                 var session = connection.createXASession()) {
             var branch = session.getXAResource();
@@ -277,7 +276,7 @@ final class RepeatedRequestTest {
     }
 
     @Test
-    void anIdOfAPreparedBranchIsTakenAfterARestartToo() throws Exception {
+    void duplicateIdOfPreparedBranchStaysReservedAfterRestart() throws Exception {
         try (var connection = fixture.xa();
                 var session = connection.createXASession()) {
             session.getXAResource().start(XID, XAResource.TMNOFLAGS);

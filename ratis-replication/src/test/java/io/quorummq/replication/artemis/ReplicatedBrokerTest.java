@@ -39,7 +39,7 @@ final class ReplicatedBrokerTest {
     Path directory;
 
     @Test
-    void whatWasAcknowledgedIsThereOnTheNextLeader() throws Exception {
+    void acknowledgedMessagesSurviveFailover() throws Exception {
         try (var group = new BrokerGroup(directory, 3)) {
             var first = group.leader();
             var sent = sendOfEachKind(first.clients());
@@ -53,7 +53,7 @@ final class ReplicatedBrokerTest {
     }
 
     @Test
-    void aHandOverLeavesNothingBehindAndComesBack() throws Exception {
+    void messagesSurviveLeadershipTransferAndTransferBack() throws Exception {
         try (var group = new BrokerGroup(directory, 3)) {
             var first = group.leader();
             var sent = sendOfEachKind(first.clients());
@@ -71,7 +71,7 @@ final class ReplicatedBrokerTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aLoneNodeHasEverythingAfterItsEnd(boolean orderly) throws Exception {
+    void singleNodeKeepsAllMessagesAfterRestart(boolean orderly) throws Exception {
         try (var group = new BrokerGroup(directory, 1)) {
             var sent = sendOfEachKind(group.leader().clients());
             if (orderly) {
@@ -85,7 +85,7 @@ final class ReplicatedBrokerTest {
     }
 
     @Test
-    void aLeadershipLostUnderLoadHasAcknowledgedNothingThatIsNotThere() throws Exception {
+    void losingLeadershipUnderLoadLosesNoAcknowledgedMessage() throws Exception {
         var acknowledged = ConcurrentHashMap.<String>newKeySet();
         var executor = Executors.newCachedThreadPool();
         try (var group = new BrokerGroup(directory, 3)) {

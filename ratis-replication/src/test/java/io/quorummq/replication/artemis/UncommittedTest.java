@@ -68,7 +68,7 @@ final class UncommittedTest {
 
     @ParameterizedTest
     @ValueSource(strings = {PLAIN, EngineFixture.PAGED, EngineFixture.PAGED_LAST_VALUES})
-    void aMessageIsSeenByNobodyBeforeItIsCommitted(String name) throws Exception {
+    void messageIsInvisibleUntilCommitted(String name) throws Exception {
         try (var receiving = fixture.core();
                 var browsing = fixture.amqp();
                 var sending = fixture.core();
@@ -93,7 +93,7 @@ final class UncommittedTest {
 
     @ParameterizedTest
     @ValueSource(strings = {PLAIN, EngineFixture.PAGED})
-    void aMessageThatWasNotCommittedWhenTheLeadershipEndedIsNeverSeen(String name) throws Exception {
+    void messageUncommittedAtLeadershipLossIsNeverVisible(String name) throws Exception {
         try (var receiving = fixture.core();
                 var browsing = fixture.amqp();
                 var sending = fixture.amqp();
@@ -117,7 +117,7 @@ final class UncommittedTest {
     }
 
     @Test
-    void pageWritesUnderWayTogetherAreSeenAndAcknowledgedEachInItsTurn() throws Exception {
+    void concurrentPageWritesAreVisibleAndAcknowledgedInCommitOrder() throws Exception {
         try (var receiving = fixture.core();
                 var sending = fixture.core();
                 var other = fixture.amqp();
@@ -146,7 +146,7 @@ final class UncommittedTest {
     }
 
     @Test
-    void whenTheLeadershipEndsAllPageWritesUnderWayFail() throws Exception {
+    void pendingPageWritesFailWhenLeadershipEnds() throws Exception {
         try (var receiving = fixture.core();
                 var sending = fixture.core();
                 var other = fixture.amqp();
@@ -170,7 +170,7 @@ final class UncommittedTest {
 
     @Test
     @Timeout(90)
-    void stoppingInGoodOrderEndsThoughTheLeadershipIsLostMeanwhile() throws Exception {
+    void gracefulStopCompletesIfLeadershipIsLostMeanwhile() throws Exception {
         try (var sending = fixture.core();
                 var session = sending.createSession()) {
             var queue = session.createQueue(EngineFixture.PAGED);
@@ -189,7 +189,7 @@ final class UncommittedTest {
     }
 
     @Test
-    void aJournalOfAnotherFileSizeIsRefused() throws Exception {
+    void rejectsJournalWithDifferentFileSize() throws Exception {
         engine.close();
         files.sync();
         var other = fixture.with("<journal-file-size>1M</journal-file-size>").engine(log.files());

@@ -49,7 +49,7 @@ final class BackupTest {
     Path directory;
 
     @Test
-    void allThatWasAcknowledgedBeforeIsInAGroupRestoredFromABackupUnderLoad() throws Exception {
+    void backupUnderLoadRestoresAllAcknowledgedWrites() throws Exception {
         var backup = directory.resolve("backup");
         long acknowledged;
         try (var group = new Group(directory.resolve("old"))) {
@@ -124,7 +124,7 @@ final class BackupTest {
     }
 
     @Test
-    void aBackupBeforeTheFirstCheckpointIsMadeFromTheLogAlone() throws Exception {
+    void backupBeforeFirstCheckpointIsBuiltFromLog() throws Exception {
         var backup = directory.resolve("backup");
         try (var group = new Group(directory.resolve("old"))) {
             var leader = group.cluster.form().leader();
@@ -147,7 +147,7 @@ final class BackupTest {
     }
 
     @Test
-    void anIncompleteOrDamagedBackupIsRefusedAndNothingIsLeft() throws Exception {
+    void rejectsIncompleteOrDamagedBackupAndLeavesNoFiles() throws Exception {
         var backup = directory.resolve("backup");
         try (var group = new Group(directory.resolve("old"))) {
             var leader = group.cluster.form().leader();

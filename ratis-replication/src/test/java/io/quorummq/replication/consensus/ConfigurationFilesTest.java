@@ -25,21 +25,21 @@ final class ConfigurationFilesTest {
     Path directory;
 
     @Test
-    void theFirstMembersAreReadAsTheyWereWritten() throws Exception {
+    void initialMembersRoundTrip() throws Exception {
         ConfigurationFiles.writeFirst(directory, List.of(N1, N2));
 
         assertThat(ConfigurationFiles.first(directory)).containsExactly(N1, N2);
     }
 
     @Test
-    void nobodyIsFirstWhereANodeIsToBeAdmitted() throws Exception {
+    void initialMembersAreEmptyForJoiningNode() throws Exception {
         ConfigurationFiles.writeFirst(directory, List.of());
 
         assertThat(ConfigurationFiles.first(directory)).isEmpty();
     }
 
     @Test
-    void missingOrMalformedFirstMembersAreRefused() throws Exception {
+    void rejectsMissingOrMalformedInitialMembers() throws Exception {
         assertThatThrownBy(() -> ConfigurationFiles.first(directory)).hasMessageContaining("first-members.properties");
 
         Files.writeString(directory.resolve("first-members.properties"), "member.n1=10.0.0.1:7400 n1\n");
@@ -47,7 +47,7 @@ final class ConfigurationFilesTest {
     }
 
     @Test
-    void aConfigurationThatRatisDidNotWriteIsWritten() throws Exception {
+    void writesConfigurationThatRatisDidNotWrite() throws Exception {
         assertThat(ConfigurationFiles.applied(directory)).isEmpty();
 
         ConfigurationFiles.makeDurable(directory, configuration(7, N1, N2));
@@ -59,7 +59,7 @@ final class ConfigurationFilesTest {
 
     /** Simulates what Ratis leaves behind on a full disk: a truncated file that was moved into place anyway. */
     @Test
-    void aConfigurationThatRatisSpoiltIsRestored() throws Exception {
+    void restoresConfigurationCorruptedByRatis() throws Exception {
         ConfigurationFiles.makeDurable(directory, configuration(7, N1, N2));
         var ratis = directory.resolve("raft-meta.conf");
 
@@ -72,14 +72,14 @@ final class ConfigurationFilesTest {
     }
 
     @Test
-    void aConfigurationThatOnlyRatisHadIsNotInvented() throws Exception {
+    void reportsCorruptConfigurationWhenThereIsNoCopy() throws Exception {
         Files.write(directory.resolve("raft-meta.conf"), new byte[0]);
 
         assertThatThrownBy(() -> ConfigurationFiles.applied(directory)).hasMessageContaining("damaged");
     }
 
     @Test
-    void theLaterOfTheConfigurationsThatComeWithFilesStands() throws Exception {
+    void keepsLatestConfigurationFromSnapshotTransfers() throws Exception {
         ConfigurationFiles.advance(directory, bytes(configuration(5, N1)));
         ConfigurationFiles.advance(directory, bytes(configuration(9, N1, N2)));
         ConfigurationFiles.advance(directory, bytes(configuration(7, N2)));
@@ -89,7 +89,7 @@ final class ConfigurationFilesTest {
     }
 
     @Test
-    void bytesThatAreNoConfigurationAreRefused() {
+    void rejectsMalformedConfigurationBytes() {
         assertThatThrownBy(() -> ConfigurationFiles.advance(directory, ByteBuffer.wrap(new byte[] {-1, -1, -1})))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("cannot be read");

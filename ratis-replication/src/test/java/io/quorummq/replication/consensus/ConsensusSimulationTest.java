@@ -25,7 +25,7 @@ final class ConsensusSimulationTest {
     private final long seed = TestSeed.get();
 
     @Test
-    void replicasStayEqualAndKeepWhatWasAcknowledgedWhateverHappensToThem() {
+    void replicasStayConsistentAndKeepAcknowledgedWritesUnderFaults() {
         var counts = new TreeMap<String, Long>();
         long started = System.nanoTime();
         for (long done = 0, world = seed; done < STEPS; done += STEPS_A_WORLD, world++) {
@@ -36,7 +36,7 @@ final class ConsensusSimulationTest {
     }
 
     @Test
-    void aDiskThatOnlySaysThatItWroteIsFoundOut() {
+    void detectsDiskThatIgnoresFsync() {
         for (var lie : List.of("data/.+", "data", "manifest.tmp", "")) {
             long world = 0;
             while (world < LYING_WORLDS_MAX && !isFoundOut(world, lie)) {

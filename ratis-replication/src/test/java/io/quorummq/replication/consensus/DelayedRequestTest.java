@@ -49,7 +49,7 @@ final class DelayedRequestTest {
     }
 
     @Test
-    void aDuplicateAppendDoesNotUndoALaterChangeOfMembers() throws IOException {
+    void duplicateAppendDoesNotUndoLaterMembershipChange() throws IOException {
         leader.write();
         var duplicate = leader.entriesAfter(empty);
         var change = leader.changeMembers();
@@ -65,7 +65,7 @@ final class DelayedRequestTest {
     }
 
     @Test
-    void aChangeOfMembersThatReplacesOtherEntriesTakesEffect() throws IOException {
+    void membershipChangeThatReplacesOtherEntriesTakesEffect() throws IOException {
         var common = leader.write();
         leader.write();
         send(leader.entriesAfter(empty));
@@ -80,7 +80,7 @@ final class DelayedRequestTest {
     }
 
     @Test
-    void aDelayedSnapshotNoticeDoesNotUndoALaterChangeOfMembers() throws IOException {
+    void delayedSnapshotNoticeDoesNotUndoLaterMembershipChange() throws IOException {
         var earlier = leader.changeMembers();
         var later = leader.changeMembers();
         send(leader.entriesAfter(empty));
@@ -91,7 +91,7 @@ final class DelayedRequestTest {
     }
 
     @Test
-    void theSnapshotNoticeOfADeposedLeaderDoesNotChangeTheMembers() throws IOException {
+    void snapshotNoticeFromDeposedLeaderDoesNotChangeMembers() throws IOException {
         var lostChange = leader.changeMembers();
         send(elect(empty).heartbeat(null));
 
@@ -102,7 +102,7 @@ final class DelayedRequestTest {
     }
 
     @Test
-    void theSnapshotNoticeOfTheLeaderReplacesAnUncommittedChangeOfMembers() throws IOException {
+    void snapshotNoticeFromLeaderReplacesUncommittedMembershipChange() throws IOException {
         leader.write();
         leader.changeMembers();
         send(leader.entriesAfter(empty));
@@ -115,7 +115,7 @@ final class DelayedRequestTest {
     }
 
     @Test
-    void aHeartbeatThatOvertakesTheFirstEntriesCommitsNothing() throws IOException {
+    void heartbeatOvertakingFirstEntriesCommitsNothing() throws IOException {
         leader.write();
         send(leader.entriesAfter(empty));
         var successor = elect(empty);
@@ -130,7 +130,7 @@ final class DelayedRequestTest {
     }
 
     @Test
-    void aDuplicateOfATruncatingAppendIsNotAcknowledgedBeforeItIsOnDisk() throws Exception {
+    void duplicateTruncatingAppendIsNotAcknowledgedBeforeFlush() throws Exception {
         leader.write();
         leader.write();
         send(leader.entriesAfter(empty));

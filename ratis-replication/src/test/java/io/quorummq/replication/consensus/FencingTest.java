@@ -38,7 +38,7 @@ final class FencingTest {
     Path directory;
 
     @Test
-    void anEntryOfAnEarlierTermIsDroppedByAllReplicasAlike() throws Exception {
+    void allReplicasDropEntryOfEarlierTerm() throws Exception {
         try (var cluster = new TestCluster(directory, 3, TestCluster.settings()).form()) {
             var acks = new Acks();
             var leader = cluster.leader();
@@ -60,7 +60,7 @@ final class FencingTest {
     }
 
     @Test
-    void afterAGapNothingOfThatTermCountsAnywhereAndTheLeaderStepsDown() throws Exception {
+    void sequenceGapDropsRestOfTermAndLeaderStepsDown() throws Exception {
         try (var cluster = new TestCluster(directory, 3, TestCluster.settings()).form()) {
             var acks = new Acks();
             var leader = cluster.leader();
@@ -92,7 +92,7 @@ final class FencingTest {
     }
 
     @Test
-    void aLeaderCutOffAcknowledgesNothingAndIsFenced() throws Exception {
+    void partitionedLeaderAcknowledgesNothingAndIsFenced() throws Exception {
         try (var cluster = new TestCluster(directory, 3, TestCluster.settings()).form()) {
             var oldAcks = new Acks();
             var newAcks = new Acks();
@@ -124,7 +124,7 @@ final class FencingTest {
     }
 
     @Test
-    void whatWasInFlightWhenTheLeaderDiedIsThereOnceOrNotAtAll() throws Exception {
+    void writesInFlightAtLeaderDeathAreAppliedAtMostOnce() throws Exception {
         try (var cluster = new TestCluster(directory, 3, TestCluster.settings()).form()) {
             var acks = new Acks();
             var old = cluster.leader();
@@ -142,7 +142,7 @@ final class FencingTest {
     }
 
     @Test
-    void aFencedLogTakesNothingMoreAndFailsItsBarrier() throws Exception {
+    void fencedLogRejectsAppendsAndFailsBarrier() throws Exception {
         try (var cluster = new TestCluster(directory, 1, TestCluster.alone()).form()) {
             var acks = new Acks();
             var leadership = cluster.leader().leadership().orElseThrow();

@@ -19,7 +19,7 @@ final class FiguresTest {
     Path directory;
 
     @Test
-    void theLeaderMeasuresWhatItCommitsAndHowFarTheOthersAre() throws Exception {
+    void leaderReportsCommitMetricsAndFollowerLag() throws Exception {
         try (var cluster = new TestCluster(directory, 3, TestCluster.settings()).form()) {
             var leader = cluster.leader();
             var log = leader.leadership().orElseThrow().log();
@@ -67,7 +67,7 @@ final class FiguresTest {
     }
 
     @Test
-    void aLagIsToldInBytesToWithinAFewEntries() {
+    void lagInBytesIsAccurateToAFewEntries() {
         var logged = new LoggedBytes();
         assertThat(logged.behind(0)).isZero();
 
@@ -81,7 +81,7 @@ final class FiguresTest {
     }
 
     @Test
-    void countersGoOnThroughClosingAndOpening() throws Exception {
+    void countersSurviveCloseAndReopen() throws Exception {
         try (var cluster = new TestCluster(directory, 1, TestCluster.alone()).form()) {
             var node = cluster.leader();
             var log = node.leadership().orElseThrow().log();

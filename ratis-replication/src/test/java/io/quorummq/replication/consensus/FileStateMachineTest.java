@@ -39,7 +39,7 @@ final class FileStateMachineTest {
     private final FileStateMachine machine = machine(LogTail.Extent.EMPTY);
 
     @Test
-    void aLogThatCannotBeWrittenHaltsTheProcess() {
+    void logWriteFailureHaltsProcess() {
         machine.notifyLogFailed(
                 new IOException("No space left on device"),
                 LogEntryProto.newBuilder().setTerm(2).setIndex(17).build());
@@ -49,7 +49,7 @@ final class FileStateMachineTest {
     }
 
     @Test
-    void aGroupThatRatisClosesByItselfIsTold() throws Exception {
+    void reportsGroupClosedByRatis() throws Exception {
         machine.close();
         machine.notifyServerShutdown(RoleInfoProto.getDefaultInstance(), false);
 
@@ -57,7 +57,7 @@ final class FileStateMachineTest {
     }
 
     @Test
-    void aGroupThatIsClosedOnPurposeHaltsNothing() throws Exception {
+    void intentionalCloseDoesNotHalt() throws Exception {
         machine.expectClose();
         machine.close();
         machine.notifyServerShutdown(RoleInfoProto.getDefaultInstance(), true);
@@ -67,7 +67,7 @@ final class FileStateMachineTest {
     }
 
     @Test
-    void beingReadyIsToldWithTheTermOfTheEntryThatBeganIt() {
+    void reportsLeaderReadyWithTermOfConfigurationEntry() {
         machine.notifyConfigurationChanged(5, 100, RaftConfigurationProto.getDefaultInstance());
         machine.notifyLeaderReady();
         machine.notifyNotLeader(List.of());
@@ -76,7 +76,7 @@ final class FileStateMachineTest {
     }
 
     @Test
-    void aNodeTooFarBehindSaysSoAndStaysWithoutBeingAskedForEver() {
+    void nodeTooFarBehindKeepsSnapshotNoticePending() {
         var asked =
                 machine.notifyInstallSnapshotFromLeader(RoleInfoProto.getDefaultInstance(), TermIndex.valueOf(3, 500));
 
@@ -85,7 +85,7 @@ final class FileStateMachineTest {
     }
 
     @Test
-    void aNodeThatIsAskedToInstallWhatTheLogHoldsGoesOnWithTheLog() {
+    void needsNoSnapshotWhenLeaderLogIsComplete() {
         var asked =
                 machine.notifyInstallSnapshotFromLeader(RoleInfoProto.getDefaultInstance(), TermIndex.valueOf(0, 0));
 
@@ -94,14 +94,14 @@ final class FileStateMachineTest {
     }
 
     @Test
-    void onlyTheNodesOwnWriterWrites() throws Exception {
+    void acceptsEntriesOnlyFromOwnWriter() throws Exception {
         assertThat(machine.startTransaction(request(writer)).getException()).isNull();
         assertThat(machine.startTransaction(request(ClientId.randomId())).getException())
                 .hasMessageContaining("does not accept entries from client");
     }
 
     @Test
-    void aLogThatBeginsBehindTheCheckpointIsRefused() {
+    void rejectsGapBetweenCheckpointAndLog() {
         var gapped = machine(new LogTail.Extent(10, 20, OptionalLong.empty(), new TreeMap<>(Map.of(10L, 3L))));
 
         assertThatThrownBy(gapped::load)
@@ -112,7 +112,7 @@ final class FileStateMachineTest {
     }
 
     @Test
-    void aLogThatHasAnotherEntryWhereTheInstalledFilesAreIsNotGoneOnFrom() throws Exception {
+    void discardsLogThatConflictsWithTransferredSnapshot() throws Exception {
         var disk = new SimulatedDisk();
         var files = new StoreState("0", disk, StoreSettings.DEFAULT);
         files.recover(-1);

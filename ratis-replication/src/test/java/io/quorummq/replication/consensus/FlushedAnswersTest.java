@@ -68,7 +68,7 @@ final class FlushedAnswersTest {
 
     /** After a lost connection, a leader resends from the same entry, and has more entries by then. */
     @Test
-    void aLongerRepetitionIsAcknowledgedOnlyWithAllItsEntriesInTheLog() throws Exception {
+    void longerResendIsAcknowledgedOnlyWhenAllEntriesAreLogged() throws Exception {
         var first = new Connection();
         first.append(0, 1);
         first.heartbeat();
@@ -84,7 +84,7 @@ final class FlushedAnswersTest {
     }
 
     @Test
-    void nothingIsAcknowledgedBeforeItIsOnTheDisk() throws Exception {
+    void entriesAreNotAcknowledgedBeforeFlush() throws Exception {
         var first = new Connection();
         first.append(0, 2);
         first.heartbeat();

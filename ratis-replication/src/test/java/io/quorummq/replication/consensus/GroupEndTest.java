@@ -10,12 +10,12 @@ final class GroupEndTest {
     private final GroupEnd end = new GroupEnd();
 
     @Test
-    void aGroupThatRunsGoesOnWhateverItsMembers() {
+    void runningGroupContinuesRegardlessOfMembership() {
         assertThat(end.verdict(NEWS_NANOS_MAX * 2, false, false)).isEqualTo(GroupEnd.Verdict.GOING_ON);
     }
 
     @Test
-    void aMemberThatIsToldItIsNoneLeavesWhenRatisHasFinished() {
+    void memberNotifiedOfRemovalLeavesOnceRatisHasClosed() {
         end.closing(5);
         assertThat(end.verdict(6, true, true)).isEqualTo(GroupEnd.Verdict.GOING_ON);
 
@@ -26,14 +26,14 @@ final class GroupEndTest {
     }
 
     @Test
-    void aNodeThatKnowsItIsNoMemberNeedsNoNews() {
+    void nonMemberNeedsNoNotificationFromRatis() {
         end.closing(5);
 
         assertThat(end.verdict(6, true, false)).isEqualTo(GroupEnd.Verdict.NOT_ADMITTED);
     }
 
     @Test
-    void whoWasAMemberOnceWasRemoved() {
+    void formerMemberIsReportedAsRemoved() {
         assertThat(end.verdict(1, false, true)).isEqualTo(GroupEnd.Verdict.GOING_ON);
         end.closing(5);
 
@@ -41,7 +41,7 @@ final class GroupEndTest {
     }
 
     @Test
-    void aMemberThatIsToldNothingHasFailed() {
+    void closeWithoutNotificationCountsAsFailure() {
         end.closing(5);
 
         assertThat(end.verdict(5 + NEWS_NANOS_MAX, true, true)).isEqualTo(GroupEnd.Verdict.GOING_ON);

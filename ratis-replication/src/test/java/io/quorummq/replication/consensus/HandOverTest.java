@@ -27,7 +27,7 @@ final class HandOverTest {
     Path directory;
 
     @Test
-    void theNamedMemberLeadsNextAndHasEverythingWrittenWhileStopping() throws Exception {
+    void successorBecomesLeaderWithAllWritesMadeWhileStopping() throws Exception {
         var writingWhileStopping = new RecordingHandler() {
             @Override
             public void handOver(Leadership leadership) throws Exception {
@@ -58,7 +58,7 @@ final class HandOverTest {
     }
 
     @Test
-    void handingOverToADeadMemberEndsInANewTerm() throws Exception {
+    void transferToDeadMemberEndsInNewTerm() throws Exception {
         try (var cluster = new TestCluster(directory, 3, TestCluster.settings()).form()) {
             var old = cluster.leader();
             var leadership = old.leadership().orElseThrow();
@@ -86,7 +86,7 @@ final class HandOverTest {
     }
 
     @Test
-    void aNodeThatCannotServeLeavesTheLeadershipToOthers() throws Exception {
+    void nodeThatCannotServePassesLeadershipOn() throws Exception {
         var unable = new RecordingHandler() {
             @Override
             public void becomeLeader(Leadership leadership) throws Exception {
@@ -105,7 +105,7 @@ final class HandOverTest {
     }
 
     @Test
-    void aNodeThatIsStoppingIsNotElectedAgain() throws Exception {
+    void stoppingNodeIsNotReelected() throws Exception {
         try (var cluster = new TestCluster(directory, 3, TestCluster.settings()).form()) {
             var stopping = cluster.leader();
 
@@ -124,7 +124,7 @@ final class HandOverTest {
     }
 
     @Test
-    void aNodeAloneThatIsStoppingHoldsNoElection() throws Exception {
+    void stoppingSingleNodeHoldsNoElection() throws Exception {
         try (var cluster = new TestCluster(directory, 1, TestCluster.alone()).form()) {
             var node = cluster.leader();
             var term = node.leadership().orElseThrow().term();
@@ -137,7 +137,7 @@ final class HandOverTest {
     }
 
     @Test
-    void aLeaderAloneThatResignsLeadsAgainInANewTerm() throws Exception {
+    void singleNodeIsReelectedInNewTermAfterResigning() throws Exception {
         try (var cluster = new TestCluster(directory, 1, TestCluster.alone()).form()) {
             var node = cluster.leader();
             var term = node.leadership().orElseThrow().term();

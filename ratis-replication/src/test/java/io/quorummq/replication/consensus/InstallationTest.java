@@ -45,7 +45,7 @@ final class InstallationTest {
     }
 
     @Test
-    void aFollowerFarBehindGetsTheFilesUnderLoad() throws Exception {
+    void laggingFollowerReceivesSnapshotUnderLoad() throws Exception {
         var away = replicas.leaveBehind();
         var log = cluster.leader().leadership().orElseThrow().log();
         var load = replicas.load(log);
@@ -61,7 +61,7 @@ final class InstallationTest {
     }
 
     @Test
-    void aMemberThatNeverHadAnythingGetsTheFiles() throws Exception {
+    void emptyMemberReceivesSnapshot() throws Exception {
         var late = cluster.nodes.get(2);
         for (var node : cluster.nodes.subList(0, 2)) {
             node.raft.open(RaftMember.Formation.FIRST_START);
@@ -75,7 +75,7 @@ final class InstallationTest {
     }
 
     @Test
-    void aNewMemberIsAdmittedAndGetsTheFilesUnderLoad() throws Exception {
+    void newMemberIsAdmittedAndReceivesSnapshotUnderLoad() throws Exception {
         cluster.form();
         replicas.fill(cluster.leader(), 300);
         StoredReplicas.purge(cluster.nodes);
@@ -93,7 +93,7 @@ final class InstallationTest {
     }
 
     @Test
-    void anInstallationKilledInTheMiddleIsTakenUpAgain() throws Exception {
+    void transferResumesAfterCrashInTheMiddle() throws Exception {
         var away = replicas.leaveBehind();
         var disk = replicas.disk(away);
         var writes = new AtomicInteger();
@@ -115,7 +115,7 @@ final class InstallationTest {
     }
 
     @Test
-    void anInstallationThatWasCompleteWhenTheProcessDiedStandsAtTheNextStart() throws Exception {
+    void completedTransferTakesEffectAfterCrash() throws Exception {
         var away = replicas.leaveBehind();
         var disk = replicas.disk(away);
         var complete = new CountDownLatch(1);
@@ -139,7 +139,7 @@ final class InstallationTest {
     }
 
     @Test
-    void theSourceMayDieInTheMiddle() throws Exception {
+    void transferSurvivesSourceFailure() throws Exception {
         var away = replicas.leaveBehind();
         var source = cluster.leader();
         var installation = replicas.openHoldingInstallation(away);
@@ -154,7 +154,7 @@ final class InstallationTest {
     }
 
     @Test
-    void theTwoThatAreLeftServeAsSoonAsTheTargetHasTheFiles() throws Exception {
+    void remainingTwoNodesServeOnceTargetHasSnapshot() throws Exception {
         var away = replicas.leaveBehind();
         var source = cluster.leader();
         var installation = replicas.openHoldingInstallation(away);
@@ -166,7 +166,7 @@ final class InstallationTest {
     }
 
     @Test
-    void theLeaderMayChangeInTheMiddle() throws Exception {
+    void transferSurvivesLeaderChange() throws Exception {
         var away = replicas.leaveBehind();
         var old = cluster.leader();
         var next = cluster.othersThan(old).stream()
@@ -183,7 +183,7 @@ final class InstallationTest {
     }
 
     @Test
-    void theLogThatATargetWillNeedIsKeptUntilItHasIt() throws Exception {
+    void retainsLogUntilTargetHasCaughtUp() throws Exception {
         var away = replicas.leaveBehind();
         var leader = cluster.leader();
         var installation = replicas.openHoldingInstallation(away);
@@ -201,7 +201,7 @@ final class InstallationTest {
     }
 
     @Test
-    void aNodeThatEndsWhereTheLogBeginsGoesOnFromThere() throws Exception {
+    void nodeEndingAtStartOfLeaderLogContinuesFromThere() throws Exception {
         // With these settings, only a new term starts a new segment, and no entry before a checkpoint is retained.
         var settings = TestCluster.settings().withLog(32 << 20, 8 << 10, 0, 1L << 30);
         cluster = replicas.cluster(settings).form();
@@ -224,7 +224,7 @@ final class InstallationTest {
     }
 
     @Test
-    void closingEndsAnInstallationThatFindsNobody() throws Exception {
+    void closeStopsRunningTransfer() throws Exception {
         var away = replicas.leaveBehind();
         var writes = new AtomicInteger();
         replicas.disk(away).onStep(step -> {

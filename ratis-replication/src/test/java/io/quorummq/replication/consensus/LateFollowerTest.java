@@ -29,7 +29,7 @@ final class LateFollowerTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void oneFollowerSyncsSeldomAndGetsAllWhenAnotherNodeGoes(boolean isLeaderLost) throws Exception {
+    void laggingFollowerSyncsRarelyAndCatchesUpWhenAnotherNodeFails(boolean isLeaderLost) throws Exception {
         var tls = new Authority().filesIn(directory.resolve("tls"));
         var settings = TestCluster.settings().withFollowerLag(Duration.ofMillis(200));
         try (var cluster = new TestCluster(

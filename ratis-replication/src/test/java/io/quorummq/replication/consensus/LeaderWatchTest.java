@@ -31,7 +31,7 @@ final class LeaderWatchTest {
     private final Map<NodeAddress, Node> nodes = new LinkedHashMap<>();
 
     @Test
-    void theOneWithTheLongestLogStandsWhenTheLeadersProcessHasEnded() {
+    void memberWithLongestLogStartsElectionWhenLeaderDies() {
         var group = group(3);
         group.get(1).last = new LogPosition(4, 17);
         group.get(2).last = new LogPosition(4, 18);
@@ -42,7 +42,7 @@ final class LeaderWatchTest {
     }
 
     @Test
-    void ofEqualLogsOneStands() {
+    void onlyOneMemberStartsElectionWhenLogsAreEqual() {
         var group = group(5);
 
         group.get(0).dies();
@@ -51,7 +51,7 @@ final class LeaderWatchTest {
     }
 
     @Test
-    void nobodyStandsWhileOneOfThreeAloneHasLostTheLeader() {
+    void noElectionWhenOnlyOneOfThreeLosesLeader() {
         var group = group(3);
 
         group.get(1).isCutOffFrom(group.get(0));
@@ -60,7 +60,7 @@ final class LeaderWatchTest {
     }
 
     @Test
-    void aConnectionThatBreaksWhileTheLeaderLivesIsMadeAgain() {
+    void reconnectsWhenConnectionToLiveLeaderBreaks() {
         var group = group(3);
 
         group.get(0).breakCalls();
@@ -72,7 +72,7 @@ final class LeaderWatchTest {
     }
 
     @Test
-    void aMinorityDoesNotStand() {
+    void minorityDoesNotStartElection() {
         var group = group(5);
         group.get(3).dies();
         group.get(4).dies();
@@ -84,7 +84,7 @@ final class LeaderWatchTest {
     }
 
     @Test
-    void aLeaderOfAnOlderVersionIsLeftAlone() {
+    void doesNotMonitorLeaderOfOlderVersion() {
         var group = group(3, false);
 
         nodes.values().forEach(node -> node.watch.look());
@@ -95,7 +95,7 @@ final class LeaderWatchTest {
     }
 
     @Test
-    void aQuestionForAnotherLeaderIsRefused() {
+    void rejectsQueryAboutDifferentLeader() {
         var group = group(3);
 
         assertThat(group.get(1).watch.call(new byte[16]))

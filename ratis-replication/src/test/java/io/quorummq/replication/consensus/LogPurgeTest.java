@@ -44,7 +44,7 @@ final class LogPurgeTest {
     }
 
     @Test
-    void theLogGoesOnceUpToEachCheckpoint() {
+    void purgesOnceUpToEachCheckpoint() {
         purge.purge();
         checkpoint.set(100);
         purge.purge();
@@ -56,7 +56,7 @@ final class LogPurgeTest {
     }
 
     @Test
-    void theLogReachesBackToTheCheckpointBeforeWhileThereIsRoomOnTheDisk() {
+    void retainsLogBackToPreviousCheckpointUnlessDiskIsLow() {
         purge = purge(1);
         checkpoint.set(100);
         purge.purge();
@@ -75,7 +75,7 @@ final class LogPurgeTest {
     }
 
     @Test
-    void whatAReplicaThatCatchesUpNeedsStaysUntilItsLeaseEnds() {
+    void retainsLogForCatchingUpReplicaUntilLeaseExpires() {
         holds.hold(TARGET, 40, Duration.ofSeconds(30));
         checkpoint.set(100);
         purge.purge();
@@ -89,7 +89,7 @@ final class LogPurgeTest {
     }
 
     @Test
-    void nothingGoesDuringABackupWhateverTheReplicasHold() throws Exception {
+    void purgesNothingDuringBackup() throws Exception {
         holds.hold(TARGET, 40, Duration.ofSeconds(30));
         checkpoint.set(100);
         try (var held = entries.hold()) {
@@ -104,7 +104,7 @@ final class LogPurgeTest {
     }
 
     @Test
-    void nothingGoesWhileThisReplicaIsBeingInstalled() {
+    void purgesNothingDuringSnapshotTransfer() {
         checkpoint.set(100);
         purge.keep(true);
         purge.purge();

@@ -39,7 +39,7 @@ final class LogTailTest {
     Path directory;
 
     @Test
-    void aHealthyLogIsReadToItsEndAndNotTouched() throws Exception {
+    void healthyLogIsReadCompletelyAndNotModified() throws Exception {
         var log = copyOf(SHORT);
         var before = contents(log);
 
@@ -52,7 +52,7 @@ final class LogTailTest {
     }
 
     @Test
-    void anotherTermAtAnIndexOfTheLogContradictsIt() throws Exception {
+    void detectsConflictingTermAtIndex() throws Exception {
         var extent = LogTail.repair(copyOf(SHORT));
         var term = extent.terms().lastEntry().getValue();
 
@@ -62,7 +62,7 @@ final class LogTailTest {
     }
 
     @Test
-    void anEmptyOrAbsentLogIsNoDamage() throws Exception {
+    void acceptsEmptyOrMissingLog() throws Exception {
         assertThat(LogTail.repair(directory.resolve("none")).isEmpty()).isTrue();
         Files.createFile(directory.resolve("log_inprogress_0"));
         assertThat(LogTail.repair(directory).isEmpty()).isTrue();
@@ -71,7 +71,7 @@ final class LogTailTest {
     }
 
     @Test
-    void aTornLastEntryIsCutOffWhereverItIsTorn() throws Exception {
+    void truncatesLastEntryTornAtAnyOffset() throws Exception {
         var log = copyOf(SHORT);
         var open = openSegment(log);
         var image = Files.readAllBytes(open);
@@ -97,7 +97,7 @@ final class LogTailTest {
     }
 
     @Test
-    void aTailWhoseBeginningDidNotReachTheDiskIsCutOff() throws Exception {
+    void truncatesTailWhoseStartWasNotWritten() throws Exception {
         var log = copyOf(SHORT);
         var open = openSegment(log);
         var offsets = entryOffsets(Files.readAllBytes(open));
@@ -107,7 +107,7 @@ final class LogTailTest {
     }
 
     @Test
-    void aTailOfAnyBytesThatAreNoEntryIsCutOff() throws Exception {
+    void truncatesTailOfRandomBytes() throws Exception {
         var log = copyOf(SHORT);
         var open = openSegment(log);
         var end = entryOffsets(Files.readAllBytes(open)).get(21);
@@ -126,7 +126,7 @@ final class LogTailTest {
     }
 
     @Test
-    void aFlippedBitInTheMiddleIsRefusedWithFileAndOffsetAndNothingIsChanged() throws Exception {
+    void rejectsFlippedBitWithFileAndOffsetWithoutModifyingLog() throws Exception {
         var log = copyOf(SHORT);
         var open = openSegment(log);
         var image = Files.readAllBytes(open);
@@ -148,7 +148,7 @@ final class LogTailTest {
     }
 
     @Test
-    void aClosedSegmentIsNeverCut() throws Exception {
+    void neverTruncatesClosedSegment() throws Exception {
         var log = copyOf(LONG);
         var closed = segments(log).get(0);
         assertThat(closed.getFileName().toString()).matches("log_0-\\d+");
@@ -162,7 +162,7 @@ final class LogTailTest {
     }
 
     @Test
-    void aMissingSegmentIsRefused() throws Exception {
+    void rejectsMissingSegment() throws Exception {
         var log = copyOf(LONG);
         var segments = segments(log);
         assertThat(segments).hasSizeGreaterThan(2);
@@ -174,7 +174,7 @@ final class LogTailTest {
     }
 
     @Test
-    void aNodeStartsOnATornTailAndNotOnACorruptLog() throws Exception {
+    void nodeStartsWithTornTailButNotWithCorruptLog() throws Exception {
         try (var cluster = new TestCluster(directory, 1, TestCluster.alone()).form()) {
             var node = write(cluster, 20);
             var open = openSegment(node.log());

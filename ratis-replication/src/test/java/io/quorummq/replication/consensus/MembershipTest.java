@@ -33,7 +33,7 @@ final class MembershipTest {
     Path directory;
 
     @Test
-    void aGroupOfOneGrowsToThreeAndSurvivesItsFirstNode() throws Exception {
+    void singleNodeGrowsToThreeAndSurvivesLossOfFirstNode() throws Exception {
         try (var cluster = new TestCluster(directory, 1, TestCluster.settings()).form()) {
             var first = cluster.leader();
             var acks = new Acks();
@@ -59,7 +59,7 @@ final class MembershipTest {
     }
 
     @Test
-    void aNodeThatWasNotAdmittedNeitherVotesNorStandsAlsoAfterARestart() throws Exception {
+    void unadmittedNodeNeitherVotesNorCampaignsEvenAfterRestart() throws Exception {
         try (var cluster = new TestCluster(directory, 3, TestCluster.settings()).form()) {
             var leader = cluster.leader();
             var outsider = cluster.joining("n4", null);
@@ -79,7 +79,7 @@ final class MembershipTest {
     }
 
     @Test
-    void aDeadNodeIsReplacedUnderItsLabelWhileTheGroupWorks() throws Exception {
+    void replacesDeadNodeUnderSameLabelWhileWriting() throws Exception {
         try (var cluster = new TestCluster(directory, 3, TestCluster.settings()).form()) {
             var leader = cluster.leader();
             var dead = cluster.othersThan(leader).get(0);
@@ -117,7 +117,7 @@ final class MembershipTest {
     }
 
     @Test
-    void aNodeThatWasReplacedWhileItWasAwayIsToldAndClosesItself() throws Exception {
+    void nodeReplacedWhileOfflineClosesItselfOnReturn() throws Exception {
         try (var cluster = new TestCluster(directory, 3, TestCluster.settings()).form()) {
             var leader = cluster.leader();
             var away = cluster.othersThan(leader).get(0);
@@ -133,7 +133,7 @@ final class MembershipTest {
     }
 
     @Test
-    void aNodeThatIsRemovedWhileItRunsClosesItselfAndTheOthersGoOn() throws Exception {
+    void removedRunningNodeClosesItselfAndOthersContinue() throws Exception {
         try (var cluster = new TestCluster(directory, 3, TestCluster.settings()).form()) {
             var leader = cluster.leader();
             var removed = cluster.othersThan(leader).get(1);
@@ -150,7 +150,7 @@ final class MembershipTest {
     }
 
     @Test
-    void aLeaderIsRemovedAfterItHasHandedOver() throws Exception {
+    void leaderCanBeRemovedOnlyAfterLeadershipTransfer() throws Exception {
         try (var cluster = new TestCluster(directory, 3, TestCluster.settings()).form()) {
             var old = cluster.leader();
             var members = old.raft.membership().members();
@@ -175,7 +175,7 @@ final class MembershipTest {
     }
 
     @Test
-    void whoBelongsToTheGroupIsKnownAlsoWhenTheLogThatSaidSoIsGone() throws Exception {
+    void membershipSurvivesLogPurgeAndRestart() throws Exception {
         try (var cluster = new TestCluster(directory, 1, TestCluster.settings()).form()) {
             var first = cluster.leader();
             var second = cluster.joining("n2", null);
@@ -209,7 +209,7 @@ final class MembershipTest {
     }
 
     @Test
-    void aNodeThatRestartsWhileItIsBeingAdmittedIsAdmitted() throws Exception {
+    void admitsNodeThatRestartsDuringAdmission() throws Exception {
         try (var cluster = new TestCluster(directory, 1, TestCluster.settings()).form()) {
             var first = cluster.leader();
             new Acks().appendAll(first.leadership().orElseThrow().log(), 0, 100);
@@ -229,7 +229,7 @@ final class MembershipTest {
     }
 
     @Test
-    void aNodeThatIsLeftAloneWhileItIsBeingAdmittedGoesOnWaiting() throws Exception {
+    void joiningNodeKeepsWaitingWhenLeaderDiesDuringAdmission() throws Exception {
         try (var cluster = new TestCluster(directory, 1, TestCluster.settings())) {
             var waiting = cluster.joining("n2", null);
             var before = waiting.raft.membership();
@@ -268,7 +268,7 @@ final class MembershipTest {
     }
 
     @Test
-    void aDirectoryOfOneBeginningIsNotUsedForAnother() throws Exception {
+    void rejectsJoiningWithDirectoryOfInitialMember() throws Exception {
         try (var cluster = new TestCluster(directory, 2, TestCluster.settings())) {
             var member = cluster.nodes.get(0);
             member.raft.open(RaftMember.Formation.FIRST_START);
@@ -283,7 +283,7 @@ final class MembershipTest {
     }
 
     @Test
-    void aChangeOfOtherMembersThanThoseThereAreIsRefusedAndChangesNothing() throws Exception {
+    void rejectsStaleOrInvalidMembershipChange() throws Exception {
         try (var cluster = new TestCluster(directory, 1, TestCluster.alone()).form()) {
             var leader = cluster.leader();
             var now = leader.raft.membership().members();
@@ -299,7 +299,7 @@ final class MembershipTest {
     }
 
     @Test
-    void aNewMemberThatDoesNotAnswerIsGivenUp() throws Exception {
+    void abandonsAdmissionOfUnresponsiveMember() throws Exception {
         try (var cluster = new TestCluster(directory, 1, TestCluster.alone()).form()) {
             var leader = cluster.leader();
             var silent = cluster.joining("n2", null);
@@ -315,7 +315,7 @@ final class MembershipTest {
     }
 
     @Test
-    void aConfigurationThatCannotBeReadIsRefusedAtTheStart() throws Exception {
+    void rejectsUnreadableConfigurationAtStartup() throws Exception {
         try (var cluster = new TestCluster(directory, 1, TestCluster.alone()).form()) {
             var node = cluster.leader();
             node.raft.close();

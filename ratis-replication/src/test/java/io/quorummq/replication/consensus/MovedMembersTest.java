@@ -20,7 +20,7 @@ final class MovedMembersTest {
      */
     @ParameterizedTest
     @CsvSource({"1 1, 0", "? 1, 0", "1 ? 1, 0", "12 21, 0", "1 12, 0", "1 2 2, 1", "1 ? 2, 1", "1 12 2, 1"})
-    void connectsAnewOnlyWhenAnAddressIsReplaced(String history, int times) {
+    void reconnectsOnlyWhenAddressIsReplaced(String history, int times) {
         var answers = new ArrayDeque<>(List.of(history.split(" ")));
         var members = List.of(new Member(UUID.randomUUID(), "n2", "second", 7400));
         var reconnected = new ArrayList<Member>();

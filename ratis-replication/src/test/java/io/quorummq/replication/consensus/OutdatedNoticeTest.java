@@ -28,7 +28,7 @@ final class OutdatedNoticeTest {
     private static final long ANSWER_SECONDS_MAX = 20;
 
     @Test
-    void theFollowerTellsHowFarItIsAndGoesOn(@TempDir Path directory) throws Exception {
+    void followerReportsItsPositionAndContinuesWithoutSnapshot(@TempDir Path directory) throws Exception {
         try (var replicas = new StoredReplicas(directory, 3, TestCluster.settings())) {
             var leader = replicas.cluster().form().leader();
             var follower = replicas.cluster().othersThan(leader).get(0);

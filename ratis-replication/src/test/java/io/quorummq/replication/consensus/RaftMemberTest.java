@@ -29,7 +29,7 @@ final class RaftMemberTest {
     Path directory;
 
     @Test
-    void everyReplicaAppliesTheSameInTheSameOrder() throws Exception {
+    void allReplicasApplySameEntriesInSameOrder() throws Exception {
         try (var cluster = new TestCluster(directory, 3, TestCluster.settings()).form()) {
             var acks = new Acks();
             var log = cluster.leader().leadership().orElseThrow().log();
@@ -47,7 +47,7 @@ final class RaftMemberTest {
     }
 
     @Test
-    void acknowledgedEntriesSurviveTheLeadersDeath() throws Exception {
+    void acknowledgedEntriesSurviveLeaderFailure() throws Exception {
         try (var cluster = new TestCluster(directory, 3, TestCluster.settings()).form()) {
             var acks = new Acks();
             var first = cluster.leader();
@@ -74,7 +74,7 @@ final class RaftMemberTest {
     }
 
     @Test
-    void aFollowerThatWasAwayCatchesUpFromTheLog() throws Exception {
+    void restartedFollowerCatchesUpFromLog() throws Exception {
         try (var cluster = new TestCluster(directory, 3, TestCluster.settings()).form()) {
             var acks = new Acks();
             var leader = cluster.leader();
@@ -95,7 +95,7 @@ final class RaftMemberTest {
     }
 
     @Test
-    void aFullRestartBringsEverythingBackFromCheckpointAndLog() throws Exception {
+    void fullRestartRecoversFromCheckpointAndLog() throws Exception {
         try (var cluster = new TestCluster(directory, 3, TestCluster.settings()).form()) {
             var acks = new Acks();
             var log = cluster.leader().leadership().orElseThrow().log();
@@ -123,7 +123,7 @@ final class RaftMemberTest {
     }
 
     @Test
-    void aCheckpointShortensTheLogOnDiskAndALaterStartNeedsOnlyWhatIsLeft() throws Exception {
+    void checkpointPurgesLogAndRestartNeedsOnlyRemainder() throws Exception {
         try (var cluster = new TestCluster(directory, 1, TestCluster.alone()).form()) {
             var acks = new Acks();
             var node = cluster.leader();
@@ -145,7 +145,7 @@ final class RaftMemberTest {
     }
 
     @Test
-    void aNodeThatLostItsVoteDoesNotStartUnderItsOldIdentity() throws Exception {
+    void nodeWithoutVoteFileDoesNotStartUnderOldIdentity() throws Exception {
         try (var cluster = new TestCluster(directory, 1, TestCluster.alone())) {
             var node = cluster.nodes.get(0);
 
@@ -159,8 +159,7 @@ final class RaftMemberTest {
 
     @ParameterizedTest
     @CsvSource({"NEW, MEMBER", "JOINING, JOINING"})
-    void aNodeThatHasNeverVotedStartsWithAnEmptyDirectory(MemberIdentity.State state, RaftMember.Part part)
-            throws Exception {
+    void nodeThatNeverVotedStartsWithEmptyDirectory(MemberIdentity.State state, RaftMember.Part part) throws Exception {
         try (var cluster = new TestCluster(directory, 1, TestCluster.alone())) {
             var node = cluster.nodes.get(0);
 
@@ -171,7 +170,7 @@ final class RaftMemberTest {
     }
 
     @Test
-    void anotherClustersDirectoryIsRefused() throws Exception {
+    void rejectsDirectoryOfAnotherCluster() throws Exception {
         try (var cluster = new TestCluster(directory, 1, TestCluster.alone())) {
             var node = cluster.nodes.get(0);
             Files.createDirectories(
@@ -184,7 +183,7 @@ final class RaftMemberTest {
     }
 
     @Test
-    void aPortInUseIsNamedAndTheProcessLivesOn() throws Exception {
+    void reportsPortInUseWithoutHalting() throws Exception {
         try (var cluster = new TestCluster(directory, 1, TestCluster.alone());
                 var taken = new ServerSocket()) {
             var node = cluster.nodes.get(0);
@@ -198,7 +197,7 @@ final class RaftMemberTest {
     }
 
     @Test
-    void anEntryThatCannotBeAppliedHaltsTheProcess() throws Exception {
+    void applyFailureHaltsProcess() throws Exception {
         try (var cluster = new TestCluster(directory, 1, TestCluster.alone()).form()) {
             var node = cluster.leader();
             node.state.fail();

@@ -42,7 +42,7 @@ final class RaftPortTest {
     }
 
     @Test
-    void nodesOfOneAuthorityReplicateAndCallEachOtherOnOnePort() throws Exception {
+    void nodesWithSameCaReplicateAndCallEachOtherOnOnePort() throws Exception {
         var authority = new Authority();
         try (var cluster = cluster(node -> files(authority, "n" + node))) {
             cluster.nodes.forEach(node -> node.services.add(new Echo("echo")));
@@ -67,7 +67,7 @@ final class RaftPortTest {
     }
 
     @Test
-    void aNodeOfAnotherAuthorityTakesNoPart() throws Exception {
+    void nodeWithDifferentCaIsExcluded() throws Exception {
         var authority = new Authority();
         var other = new Authority();
         try (var cluster = cluster(node -> files(node == 2 ? other : authority, "n" + node))) {
@@ -88,7 +88,7 @@ final class RaftPortTest {
     }
 
     @Test
-    void theServicesListenOnTheSamePortWhileRaftIsClosed() throws Exception {
+    void servicesListenOnSamePortWhileRaftIsClosed() throws Exception {
         try (var cluster = cluster(node -> null)) {
             var node = cluster.nodes.get(0);
             var caller = cluster.nodes.get(1).calls;

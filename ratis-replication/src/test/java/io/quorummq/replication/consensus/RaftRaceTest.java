@@ -68,7 +68,7 @@ final class RaftRaceTest {
     /** The overall timeout is effectively disabled, because each round has its own time limit. */
     @Test
     @Timeout(value = 1, unit = TimeUnit.DAYS)
-    void aNodeObeysRaftWhateverTheOrderOfRequests() throws Exception {
+    void nodeObeysRaftRegardlessOfRequestOrder() throws Exception {
         var roundsPerNode = Math.min(ROUNDS_PER_NODE_MAX, (ROUNDS + PARALLEL_NODES - 1) / PARALLEL_NODES);
         var runs = new ExecutorCompletionService<Void>(nodes);
         var started = 0;
@@ -94,7 +94,7 @@ final class RaftRaceTest {
 
     /** An append that ends a candidacy waits for the election thread, which makes the gap between its check and its write long. */
     @Test
-    void aVoteDoesNotOvertakeAnAppendThatTheNodeHasAccepted() throws Exception {
+    void voteDoesNotOvertakeAcceptedAppend() throws Exception {
         try (var node = new NodeAmongMocks(directory, TestCluster.settings(), seed)) {
             var mocks = node.mocks();
             // Open both connections in advance, so that the requests below arrive before the election times out.

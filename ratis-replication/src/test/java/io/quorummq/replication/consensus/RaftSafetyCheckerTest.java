@@ -59,7 +59,7 @@ final class RaftSafetyCheckerTest {
     }
 
     @Test
-    void rejectsAVoteForACandidateThatLacksAnEntryAcknowledgedInTheSameRound() {
+    void rejectsVoteForCandidateMissingEntryAcknowledgedInSameRound() {
         checker.voted(2, "a", first);
         checker.acknowledged(1, second);
 
@@ -67,7 +67,7 @@ final class RaftSafetyCheckerTest {
     }
 
     @Test
-    void rejectsAVoteForACandidateThatLacksAnEntryAcknowledgedEarlier() {
+    void rejectsVoteForCandidateMissingEntryAcknowledgedEarlier() {
         checker.acknowledged(1, second);
         endRound(1, second);
 
@@ -77,7 +77,7 @@ final class RaftSafetyCheckerTest {
     }
 
     @Test
-    void rejectsAPreVoteForACandidateThatLacksAnEntryAcknowledgedEarlier() {
+    void rejectsPreVoteForCandidateMissingEntryAcknowledgedEarlier() {
         checker.acknowledged(1, second);
         checker.preVoted(first);
         endRound(1, second);
@@ -96,7 +96,7 @@ final class RaftSafetyCheckerTest {
     }
 
     @Test
-    void aTruncationDoesNotExcuseAVoteInAnEarlierTerm() {
+    void truncationDoesNotExcuseVoteInEarlierTerm() {
         var later = checker.written(first.append(3));
         checker.acknowledged(1, second);
         checker.voted(2, "a", first);
@@ -106,7 +106,7 @@ final class RaftSafetyCheckerTest {
     }
 
     @Test
-    void allowsALaterLeaderToReplaceAcknowledgedEntriesEvenIfItsReplyIsLost() {
+    void allowsLaterLeaderToReplaceAcknowledgedEntriesWhenReplyIsLost() {
         checker.acknowledged(1, third);
         checker.mayHaveAppended(2, conflicting);
 
@@ -162,7 +162,7 @@ final class RaftSafetyCheckerTest {
     }
 
     @Test
-    void allowsTheConfigurationOfANoticeOnlyUntilTheLogHasReachedIt() {
+    void allowsNoticeConfigurationOnlyUntilLogReachesIt() {
         var noticed = checker.written(first.appendConfiguration(1, members));
         var later = checker.written(noticed.appendConfiguration(1, List.of(member())));
         var unrelated = checker.written(empty.appendConfiguration(2, List.of(member())));

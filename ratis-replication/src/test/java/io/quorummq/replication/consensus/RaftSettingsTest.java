@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 final class RaftSettingsTest {
     @Test
-    void everyPropertyThatIsNotRatisOwnDefaultIsPinned() {
+    void pinsEveryNonDefaultRatisProperty() {
         var properties = RaftSettings.defaults().properties(Path.of("raft"), "127.0.0.1", 7400, false);
 
         Map.ofEntries(
@@ -48,7 +48,7 @@ final class RaftSettingsTest {
     }
 
     @Test
-    void settingsThatCouldLoseAnAcknowledgedEntryAreRefusedEachByName() {
+    void rejectsEachUnsafeSettingByName() {
         var properties = RaftSettings.defaults().properties(Path.of("raft"), "127.0.0.1", 7400, false);
         properties.set("raft.server.log.async-flush.enabled", "true");
         properties.set("raft.server.log.append-entries.compose.enabled", "true");

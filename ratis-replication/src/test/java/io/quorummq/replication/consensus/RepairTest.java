@@ -50,7 +50,7 @@ final class RepairTest {
     }
 
     @Test
-    void aNodeWithoutAnIntactManifestGetsTheFilesBeforeItTakesPart() throws Exception {
+    void nodeWithoutIntactManifestReceivesSnapshotBeforeOpening() throws Exception {
         cluster.form();
         replicas.fill(cluster.leader(), 300);
         StoredReplicas.purge(cluster.nodes);
@@ -65,7 +65,7 @@ final class RepairTest {
     }
 
     @Test
-    void aNodeThatWasAwayForSecondsIsGivenTheLogBehindTheFilesOfAnother() throws Exception {
+    void nodeOfflineForSecondsReceivesLogAfterSnapshot() throws Exception {
         var keepsItsLog = TestCluster.settings().withLog(64 << 10, 8 << 10, 1_000, 1L << 30);
         cluster = replicas.cluster(keepsItsLog).form();
         var leader = cluster.leader();
@@ -87,7 +87,7 @@ final class RepairTest {
     }
 
     @Test
-    void aNodeWithAHoleBeforeItsLogStaysClosedUntilItIsFilledAndKeepsItsLog() throws Exception {
+    void nodeWithGapBeforeLogStaysClosedUntilRepairedAndKeepsLog() throws Exception {
         cluster.form();
         replicas.fill(cluster.leader(), 300);
         StoredReplicas.purge(cluster.nodes);
@@ -113,7 +113,7 @@ final class RepairTest {
     }
 
     @Test
-    void aDamagedNodeDoesNotLeadAndARepairFetchesWhatDiffers() throws Exception {
+    void damagedNodeDoesNotBecomeLeaderAndRepairFetchesDifferences() throws Exception {
         cluster.form();
         replicas.fill(cluster.leader(), 100);
         StoredReplicas.purge(cluster.nodes);
@@ -141,7 +141,7 @@ final class RepairTest {
     }
 
     @Test
-    void aRepairThatNobodyHelpsLeavesTheNodeOpenAsItWas() throws Exception {
+    void repairWithoutSourceLeavesNodeOpen() throws Exception {
         cluster.form();
         replicas.fill(cluster.leader(), 50);
         var alone = cluster.nodes.get(0);

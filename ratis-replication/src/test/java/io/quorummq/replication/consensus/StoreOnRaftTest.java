@@ -41,7 +41,7 @@ final class StoreOnRaftTest {
     private final Map<Integer, StoreState> states = new ConcurrentHashMap<>();
 
     @Test
-    void allReplicasHoldTheSameBytesAtTheSameIndexThroughCheckpointsAndRestarts() throws Exception {
+    void replicasHoldSameBytesThroughCheckpointsAndRestarts() throws Exception {
         var random = new Random(17);
         try (var cluster = new TestCluster(
                 directory, 3, TestCluster.settings(), Map.of(), node -> states.computeIfAbsent(node, this::state))) {

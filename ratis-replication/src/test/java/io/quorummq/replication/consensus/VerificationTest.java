@@ -32,7 +32,7 @@ final class VerificationTest {
     Path directory;
 
     @Test
-    void allReplicasAgreeAtTheSameEntryWhileWritesGoOn() throws Exception {
+    void replicasAgreeAtSameEntryWhileWritesContinue() throws Exception {
         var states = new StoreStates(directory);
         try (var cluster = new TestCluster(directory, 3, TestCluster.settings(), Map.of(), states::of).form()) {
             var leader = cluster.leader();
@@ -58,7 +58,7 @@ final class VerificationTest {
     }
 
     @Test
-    void aReplicaThatAppliedOtherBytesIsFoundOut() throws Exception {
+    void detectsReplicaThatAppliedDifferentBytes() throws Exception {
         var states = new StoreStates(directory);
         try (var cluster = new TestCluster(
                         directory,
@@ -84,7 +84,7 @@ final class VerificationTest {
     }
 
     @Test
-    void aReplicaThatRedoesAVerificationSaysThatItHasNoHash() throws Exception {
+    void replicaReplayingVerificationEntryReportsNoHash() throws Exception {
         var states = new StoreStates(directory);
         try (var cluster = new TestCluster(directory, 1, TestCluster.alone(), Map.of(), states::of).form()) {
             var node = cluster.leader();

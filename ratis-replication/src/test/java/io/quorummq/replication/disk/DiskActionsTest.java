@@ -27,7 +27,7 @@ final class DiskActionsTest {
     private final List<Optional<String>> refusals = new ArrayList<>();
 
     @Test
-    void aLeaderWithoutRoomLetsAnotherLeadAndTakesPartAgainWhenThereIsRoom() throws Exception {
+    void leaderWithFullDiskStepsDownAndRejoinsWhenSpaceIsFreed() throws Exception {
         try (var cluster = new TestCluster(directory, 3, TestCluster.settings()).form()) {
             var full = cluster.leader();
             var guard = guard(full);
@@ -57,7 +57,7 @@ final class DiskActionsTest {
     }
 
     @Test
-    void aNodeAloneGoesOnLeadingUntilItHasToClose() throws Exception {
+    void singleNodeRemainsLeaderUntilItMustClose() throws Exception {
         try (var cluster = new TestCluster(directory, 1, TestCluster.alone()).form()) {
             var node = cluster.leader();
             var term = node.leadership().orElseThrow().term();

@@ -20,7 +20,7 @@ final class DiskGuardTest {
     private final DiskGuard guard = new DiskGuard(disk::free, LEVELS, disk, disk);
 
     @Test
-    void whileThereIsRoomOnlyTheReserveIsTaken() {
+    void onlyAllocatesReserveWhileSpaceIsSufficient() {
         disk.free = 5_000;
         guard.tick();
         guard.tick();
@@ -31,7 +31,7 @@ final class DiskGuardTest {
     }
 
     @Test
-    void sendsAreRefusedBelowTheLowMarkAndTakenAgainClearlyAboveIt() {
+    void rejectsSendsBelowLowThresholdAndResumesWellAboveIt() {
         disk.free = 799;
         guard.tick();
         disk.free = 899;
@@ -46,7 +46,7 @@ final class DiskGuardTest {
     }
 
     @Test
-    void theReserveAndTheLeadershipAreGivenUpBeforeTheNodeCloses() {
+    void releasesReserveAndLeadershipBeforeClosing() {
         disk.free = 5_000;
         guard.tick();
         disk.free = 199;
@@ -65,7 +65,7 @@ final class DiskGuardTest {
     }
 
     @Test
-    void aClosedNodeOpensByItselfWhenThereIsRoomForTheReserveToo() {
+    void closedNodeReopensWhenThereIsSpaceForReserveToo() {
         disk.free = 50;
         guard.tick();
         guard.tick();
@@ -83,7 +83,7 @@ final class DiskGuardTest {
     }
 
     @Test
-    void whatFailsIsTriedAgain() {
+    void retriesFailedAction() {
         disk.free = 50;
         guard.tick();
         disk.failing = true;
@@ -98,7 +98,7 @@ final class DiskGuardTest {
     }
 
     @Test
-    void whatGoesOnFailingIsToldOnce() {
+    void logsRepeatedFailureOnce() {
         var lines = new ArrayList<String>();
         var log = (Logger) Proxy.newProxyInstance(
                 Logger.class.getClassLoader(), new Class<?>[] {Logger.class}, (proxy, method, arguments) -> {
@@ -125,12 +125,12 @@ final class DiskGuardTest {
     }
 
     @Test
-    void levelsThatMakeNoSenseAreRefused() {
+    void rejectsInvalidThresholds() {
         assertThatThrownBy(() -> new DiskGuard.Levels(100, 100, 0)).hasMessageContaining("low must be above critical");
     }
 
     @Test
-    void theReserveFileReallyTakesItsSpace(@TempDir Path directory) throws Exception {
+    void reserveFileAllocatesItsFullSize(@TempDir Path directory) throws Exception {
         var file = directory.resolve("reserve");
         var reserve = new ReserveFile(file, (1 << 20) + 17);
 

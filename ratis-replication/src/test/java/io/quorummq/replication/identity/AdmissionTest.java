@@ -34,7 +34,7 @@ final class AdmissionTest {
     }
 
     @Test
-    void anAdmittedNodeTakesItsNewUuid() throws Exception {
+    void admittedNodeAdoptsNewUuid() throws Exception {
         knows("n1", new Answer.Unknown());
         knows("n3", new Answer.Open(ADMITTED));
 
@@ -49,7 +49,7 @@ final class AdmissionTest {
     }
 
     @Test
-    void aNodeThatNobodyAdmittedIsToldTheCommand() {
+    void errorForUnadmittedNodeNamesCommandToRun() {
         knows("n1", new Answer.None());
         knows("n3", new Answer.Unknown());
 
@@ -61,7 +61,7 @@ final class AdmissionTest {
     }
 
     @Test
-    void aNodeWaitsWhileNobodyLeads() throws Exception {
+    void nodeWaitsWhileThereIsNoLeader() throws Exception {
         knows("n1", new Answer.Unknown());
 
         var identity = machines.start("n2", () -> {}, () -> knows("n1", new Answer.Open(ADMITTED)));
@@ -70,7 +70,7 @@ final class AdmissionTest {
     }
 
     @Test
-    void anotherClustersLeaderAdmitsNobody() {
+    void ignoresAdmissionByLeaderOfAnotherCluster() {
         var foreign = new AdmissionService(
                 new UUID(8, 8), label -> CompletableFuture.completedFuture(new Answer.Open(ADMITTED)));
         machines.network.up(machines.address("n1"), foreign);
@@ -80,7 +80,7 @@ final class AdmissionTest {
     }
 
     @Test
-    void aNodeOfAClusterOfOneHasNobodyToAsk() {
+    void failsInSingleNodeClusterWithNoOtherNodeToAsk() {
         var alone = new ClusterConfiguration(Machines.CLUSTER, "n2", Map.of("n2", machines.address("n2")));
         var identification =
                 new Identification(alone, machines.files("n2"), machines.network, time -> {}, new Random(1));
@@ -92,7 +92,7 @@ final class AdmissionTest {
     }
 
     @Test
-    void theListSurvivesItsText() {
+    void admissionListRoundTripsThroughText() {
         var first = new AdmissionRecord(
                 "n2", ADMITTED, new NodeAddress("::1", 7401), machines.member("n2"), AdmissionRecord.State.OPEN);
         var second = new AdmissionRecord(
@@ -106,7 +106,7 @@ final class AdmissionTest {
     }
 
     @Test
-    void anAdmissionThatWasTakenIsNotOpen() {
+    void takenAdmissionIsNotOpen() {
         var list = AdmissionList.EMPTY
                 .with(new AdmissionRecord("n2", ADMITTED, new NodeAddress("h", 1), null, AdmissionRecord.State.OPEN))
                 .with(ADMITTED, AdmissionRecord.State.TAKEN);
@@ -117,7 +117,7 @@ final class AdmissionTest {
     }
 
     @Test
-    void aListThatIsNoneIsRefused() {
+    void rejectsMalformedAdmissionList() {
         for (var text : new String[] {
             "nonsense",
             "quorummq-admissions 2\n",

@@ -24,7 +24,7 @@ final class ClusterConfigurationTest {
     private Path directory;
 
     @Test
-    void whatIsWrittenIsReadInItsOrder() throws Exception {
+    void roundTripPreservesNodeOrder() throws Exception {
         var nodes = new LinkedHashMap<String, NodeAddress>();
         nodes.put("n2", new NodeAddress("::1", 7401));
         nodes.put("n1", new NodeAddress("one.example", 7400));
@@ -42,7 +42,7 @@ final class ClusterConfigurationTest {
     }
 
     @Test
-    void nodesComeAndGo() {
+    void addsAndRemovesNodes() {
         var one = new ClusterConfiguration(UUID.fromString(ID), "n1", Map.of("n1", new NodeAddress("a", 1)));
 
         assertThat(one.with("n2", new NodeAddress("b", 1)).of("n2").own()).hasToString("b:1");
@@ -65,7 +65,7 @@ final class ClusterConfigurationTest {
             version=1,cluster.id=ID,node.id=n1,node.n1=a:1,colour=red     | unknown key colour
             version=1,cluster.id=ID,node.id=n1,node.n1                    | is neither of the form key=value
             """)
-    void aBadFileIsRefused(String lines, String refusal) throws Exception {
+    void rejectsInvalidFile(String lines, String refusal) throws Exception {
         var file = directory.resolve("cluster.properties");
         Files.writeString(file, lines.replace("ID", ID).replace(",", "\n"));
 
@@ -76,7 +76,7 @@ final class ClusterConfigurationTest {
     }
 
     @Test
-    void aMissingFileIsNamed() {
+    void errorNamesMissingFile() {
         assertThatThrownBy(() -> ClusterConfiguration.read(directory.resolve("cluster.properties")))
                 .isInstanceOf(ConfigurationException.class)
                 .hasMessageContaining("cluster.properties is missing");
@@ -90,7 +90,7 @@ final class ClusterConfigurationTest {
             version=1,cluster.id=ID,node.id=n1,state=new                             | node.uuid is missing
             version=1,cluster.id=ID,node.id=n1,node.uuid=ID,state=new,member.n2=ID   | member.n1=null; allowed: the same as node.uuid
             """)
-    void aBadIdentityIsRefused(String lines, String refusal) throws Exception {
+    void rejectsInvalidIdentity(String lines, String refusal) throws Exception {
         var file = directory.resolve("member.properties");
         Files.writeString(file, lines.replace("ID", ID).replace(",", "\n"));
 
@@ -101,7 +101,7 @@ final class ClusterConfigurationTest {
     }
 
     @Test
-    void aTokenThatDoesNotNameItsNodeIsRefused() throws Exception {
+    void rejectsTokenThatDoesNotListItsNode() throws Exception {
         Files.writeString(
                 directory.resolve("bootstrap.properties"),
                 "version=1\ncluster.id=" + ID + "\nnode.id=n1\nmember.n2=" + ID + "\n");

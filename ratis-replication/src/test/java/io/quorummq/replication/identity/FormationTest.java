@@ -33,7 +33,7 @@ final class FormationTest {
     }
 
     @Test
-    void eachNodeBecomesTheMemberOfItsToken() throws Exception {
+    void eachNodeGetsIdentityFromItsToken() throws Exception {
         machines.allUp();
 
         for (var label : Machines.LABELS) {
@@ -50,7 +50,7 @@ final class FormationTest {
     }
 
     @Test
-    void aNodeWaitsUntilAllOthersAreThere() throws Exception {
+    void nodeWaitsUntilAllOthersAreUp() throws Exception {
         machines.up("n2");
 
         var identity = machines.start("n1", () -> {}, () -> machines.up("n3"));
@@ -65,7 +65,7 @@ final class FormationTest {
     }
 
     @Test
-    void anIdentityIsKeptOverRestarts() throws Exception {
+    void identitySurvivesRestart() throws Exception {
         machines.allUp();
         machines.files("n1").write(machines.start("n1").begun());
         machines.network.down(machines.address("n2"));
@@ -78,7 +78,7 @@ final class FormationTest {
     }
 
     @Test
-    void aNodeThatStoppedBeforeAnyoneHeardOfItIsFormedWithTheSameNonce() throws Exception {
+    void nodeStoppedBeforeAnyAgreementReusesItsNonce() throws Exception {
         assertThatThrownBy(() -> machines.start("n1")).isInstanceOf(InterruptedException.class);
         var nonce = machines.files("n1").forming();
         assertThat(nonce).isPresent();
@@ -93,7 +93,7 @@ final class FormationTest {
     }
 
     @Test
-    void aNodeThatStoppedWhenSomeHadAgreedIsFormed() throws Exception {
+    void nodeStoppedAfterPartialAgreementCompletesFormation() throws Exception {
         machines.up("n2");
         assertThatThrownBy(() -> machines.start("n1")).isInstanceOf(InterruptedException.class);
         machines.up("n3");
@@ -102,7 +102,7 @@ final class FormationTest {
     }
 
     @Test
-    void aTokenThatACrashLeftBesideTheIdentityGoesUnasked() throws Exception {
+    void deletesLeftoverTokenWithoutContactingOtherNodes() throws Exception {
         machines.allUp();
         var identity = machines.start("n1");
         machines.copyBundle("n1");
@@ -114,7 +114,7 @@ final class FormationTest {
     }
 
     @Test
-    void aBundleCopiedOverAWipedNodeIsRefused() throws Exception {
+    void rejectsBundleCopiedOntoWipedNode() throws Exception {
         machines.allUp();
         for (var label : Machines.LABELS) {
             machines.start(label);
@@ -130,7 +130,7 @@ final class FormationTest {
     }
 
     @Test
-    void aBundleStartedTwiceIsRefusedTheSecondTime() throws Exception {
+    void rejectsSecondStartOfSameBundle() throws Exception {
         machines.allUp();
         machines.start("n2");
         var copy = new Machines(directory.resolve("copy"), 2);
@@ -142,7 +142,7 @@ final class FormationTest {
     }
 
     @Test
-    void aWipedNodeIsRefusedEvenByOnesThatAreNotFormedYet() throws Exception {
+    void unformedNodesAlsoRejectWipedNode() throws Exception {
         machines.allUp();
         machines.start("n2");
         machines.wipe("n2");
@@ -153,7 +153,7 @@ final class FormationTest {
     }
 
     @Test
-    void nodesThatReplacedTheFirstOnesDoNotVouchForTheBeginning() throws Exception {
+    void replacementNodesDoNotVouchForInitialFormation() throws Exception {
         machines.allUp();
         machines.start("n2");
         for (var label : List.of("n1", "n3")) {
@@ -169,7 +169,7 @@ final class FormationTest {
     }
 
     @Test
-    void aTokenOfOneAsksTheNodesThatCameLater() throws Exception {
+    void singleNodeTokenIsCheckedWithNodesThatJoinedLater() throws Exception {
         machines.wipe("n1");
         machines.files("n1").write(new BootstrapToken(Machines.CLUSTER, "n1", Map.of("n1", machines.member("n1"))));
         for (var label : List.of("n2", "n3")) {
@@ -183,7 +183,7 @@ final class FormationTest {
     }
 
     @Test
-    void aClusterOfOneAsksNobody() throws Exception {
+    void singleNodeClusterContactsNoOtherNode() throws Exception {
         var files = machines.files("n1");
         files.write(new BootstrapToken(Machines.CLUSTER, "n1", Map.of("n1", machines.member("n1"))));
         var alone = new ClusterConfiguration(Machines.CLUSTER, "n1", Map.of("n1", machines.address("n1")));
@@ -194,7 +194,7 @@ final class FormationTest {
     }
 
     @Test
-    void aWrongAddressIsNoAgreement() {
+    void responseFromWrongEndpointIsNotAgreement() {
         machines.allUp();
         machines.network.up(
                 machines.address("n2"),
@@ -207,7 +207,7 @@ final class FormationTest {
     }
 
     @Test
-    void anotherClustersNodeIsNamed() {
+    void errorNamesNodeOfAnotherCluster() {
         machines.allUp();
         var foreign = new ClusterConfiguration(
                 new UUID(8, 8), "n2", machines.cluster("n2").nodes());
@@ -219,7 +219,7 @@ final class FormationTest {
     }
 
     @Test
-    void aTokenOfAnotherClusterOrNodeIsRefusedAndNothingChanges() {
+    void rejectsTokenOfAnotherClusterOrNodeWithoutChanges() {
         machines.files("n1").write(new BootstrapToken(new UUID(8, 8), "n1", Map.of("n1", new UUID(1, 1))));
         assertThatThrownBy(() -> machines.start("n1")).hasMessageContaining("belongs to cluster " + new UUID(8, 8));
 
@@ -231,7 +231,7 @@ final class FormationTest {
     }
 
     @Test
-    void dataOfAnotherClusterOrNodeAreRefused() {
+    void rejectsDataOfAnotherClusterOrNode() {
         var cluster = machines.cluster("n1");
         machines.files("n1").write(new MemberIdentity(new UUID(8, 8), "n1", new UUID(1, 1), State.MEMBER, Map.of()));
         machines.files("n2")
@@ -242,7 +242,7 @@ final class FormationTest {
     }
 
     @Test
-    void messagesWithoutAnIdentityAreNotGivenANewOne() throws Exception {
+    void dataWithoutIdentityIsNotAssignedNewOne() throws Exception {
         machines.allUp();
         var files =
                 Files.createDirectories(machines.data("n1").resolve("shard-0").resolve("files"));

@@ -18,7 +18,7 @@ final class LogHoldsTest {
     private final UUID other = new UUID(0, 2);
 
     @Test
-    void theLogStaysBehindTheLowestEntryThatAnybodyHolds() {
+    void retainsLogAfterLowestHeldIndex() {
         holds.hold(one, 50, LEASE);
         holds.hold(other, 30, LEASE);
 
@@ -30,7 +30,7 @@ final class LogHoldsTest {
     }
 
     @Test
-    void aHoldEndsWithItsLeaseUnlessItIsRenewed() {
+    void holdExpiresUnlessRenewed() {
         holds.hold(one, 50, LEASE);
         holds.hold(other, 30, LEASE);
         nanos.addAndGet(Duration.ofSeconds(8).toNanos());
@@ -41,7 +41,7 @@ final class LogHoldsTest {
     }
 
     @Test
-    void aShortDiskEndsAllHoldsAndTakesNoNewOnes() {
+    void lowDiskSpaceDropsAllHoldsAndRejectsNewOnes() {
         holds.hold(one, 50, LEASE);
 
         freeBytes.set(99);

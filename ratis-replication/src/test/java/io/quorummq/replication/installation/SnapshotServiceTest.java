@@ -82,7 +82,7 @@ final class SnapshotServiceTest {
     }
 
     @Test
-    void aTargetGetsManifestBlocksAndTheEntryToRedoTo() throws Exception {
+    void targetReceivesManifestBlocksAndReplayIndex() throws Exception {
         var begun = ByteBuffer.wrap(call(SnapshotCall.BEGIN.request(SHARD, TARGET, 0)));
         assertThat(new LogPosition(begun.getLong(), begun.getLong())).isEqualTo(new LogPosition(1, 0));
         var manifestBytes = begun.getInt();
@@ -101,7 +101,7 @@ final class SnapshotServiceTest {
     }
 
     @Test
-    void aFileDeletedMeanwhileStaysUntilTheTargetHasNotBeenHeardOfForALease() throws Exception {
+    void retainsDeletedFileUntilLeaseExpires() throws Exception {
         call(SnapshotCall.BEGIN.request(SHARD, TARGET, 0));
         apply(1, 2, new FileOperation.Delete(FileId.FIRST));
         store.checkpoint().finish();
@@ -123,7 +123,7 @@ final class SnapshotServiceTest {
     }
 
     @Test
-    void aNearlyFullDiskEndsAllGiving() throws Exception {
+    void lowDiskSpaceEndsAndRejectsAllTransfers() throws Exception {
         call(SnapshotCall.BEGIN.request(SHARD, TARGET, 0));
 
         freeBytes.set(10);
@@ -135,7 +135,7 @@ final class SnapshotServiceTest {
     }
 
     @Test
-    void aDamagedBlockIsRefusedAndReported() throws Exception {
+    void rejectsAndReportsDamagedBlock() throws Exception {
         call(SnapshotCall.BEGIN.request(SHARD, TARGET, 0));
         Files.write(directory.resolve("data/1"), new byte[] {1, 2, 4});
 
@@ -145,7 +145,7 @@ final class SnapshotServiceTest {
     }
 
     @Test
-    void aClosedReplicaGivesNothing() throws Exception {
+    void closedReplicaRejectsRequests() throws Exception {
         call(SnapshotCall.BEGIN.request(SHARD, TARGET, 0));
 
         service.offer(null);
@@ -155,7 +155,7 @@ final class SnapshotServiceTest {
     }
 
     @Test
-    void whatCannotBeReadIsRefused() {
+    void rejectsMalformedRequests() {
         refused(new byte[0], "cannot be read");
         refused(new byte[] {99}, "request type 99");
         refused(SnapshotCall.BEGIN.request("other", TARGET, 0), "no shard 'other'");

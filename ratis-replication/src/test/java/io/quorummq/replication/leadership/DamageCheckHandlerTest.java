@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 final class DamageCheckHandlerTest {
     @Test
-    void theHandlerBehindItHearsOfOtherLeaders() {
+    void forwardsLeaderChangeToDelegate() {
         var heard = new ArrayList<String>();
         var sound = new DamageCheckHandler(
                 new RecordingHandler() {

@@ -56,7 +56,7 @@ final class LeaderFilesTest {
     }
 
     @Test
-    void namesAndLengthsAreThereBeforeTheCommit() throws Exception {
+    void namesAndLengthsAreVisibleBeforeCommit() throws Exception {
         log.hold();
 
         var one = files.create(ONE);
@@ -75,7 +75,7 @@ final class LeaderFilesTest {
     }
 
     @Test
-    void aReaderWaitsForTheBytesThatAreInFlight() throws Exception {
+    void readWaitsForInFlightWrites() throws Exception {
         log.hold();
         var one = files.create(ONE);
         write(one, 0, "in flight");
@@ -89,7 +89,7 @@ final class LeaderFilesTest {
     }
 
     @Test
-    void smallReadsSeeWhatWasWrittenInBetween() throws Exception {
+    void readAheadSeesInterveningWrites() throws Exception {
         var one = files.create(ONE);
         var bytes = new byte[ReadAhead.BYTES + 1000];
         new Random(7).nextBytes(bytes);
@@ -108,7 +108,7 @@ final class LeaderFilesTest {
     }
 
     @Test
-    void aReaderIsWokenByTheEndOfTheLeadership() throws Exception {
+    void blockedReadFailsWhenLeadershipEnds() throws Exception {
         log.hold();
         var one = files.create(ONE);
         write(one, 0, "never confirmed");
@@ -124,7 +124,7 @@ final class LeaderFilesTest {
     }
 
     @Test
-    void aFileIsReadUnderItsNewNameAndReplacesTheOneThatHadIt() throws Exception {
+    void renameReplacesExistingFile() throws Exception {
         var one = files.create(ONE);
         write(one, 0, "one");
         var two = files.create(TWO);
@@ -142,7 +142,7 @@ final class LeaderFilesTest {
     }
 
     @Test
-    void aNameIsFreeAgainAfterTheDeletionAndTakenBefore() throws Exception {
+    void nameIsReusableOnlyAfterDeletion() throws Exception {
         var one = files.create(ONE);
         assertThatThrownBy(() -> files.create(ONE)).isInstanceOf(FileAlreadyExistsException.class);
         assertThat(files.findOrCreate(ONE)).isSameAs(one);
@@ -157,7 +157,7 @@ final class LeaderFilesTest {
     }
 
     @Test
-    void whatNoOperationCanHoldIsWrittenInSeveralAndConfirmedOnce() throws Exception {
+    void largeWriteIsSplitAndConfirmedOnce() throws Exception {
         var bytes = new byte[3 * OPERATION_BYTES_MAX + 5];
         new Random(3).nextBytes(bytes);
         var acks = new Acks();
@@ -177,7 +177,7 @@ final class LeaderFilesTest {
     }
 
     @Test
-    void aWriteThatFindsNoRoomEndsTheLeadership() throws Exception {
+    void writeWithFullBacklogEndsLeadership() throws Exception {
         log.hold();
         var one = files.create(ONE);
         var bytes = ByteBuffer.allocate(OPERATION_BYTES_MAX);
@@ -193,7 +193,7 @@ final class LeaderFilesTest {
     }
 
     @Test
-    void anOfferThatFindsNoRoomIsLeftOut() throws Exception {
+    void offerWithFullBacklogIsRejectedWithoutFencing() throws Exception {
         log.hold();
         var one = files.create(ONE);
         var bytes = ByteBuffer.allocate(OPERATION_BYTES_MAX);
@@ -215,7 +215,7 @@ final class LeaderFilesTest {
     }
 
     @Test
-    void aSmallFileIsReplacedAsAWhole() throws Exception {
+    void replacesSmallFileAtomically() throws Exception {
         var name = new FileName("cluster/credential");
         assertThat(files.readAll(name)).isEmpty();
 
@@ -232,7 +232,7 @@ final class LeaderFilesTest {
     }
 
     @Test
-    void aReplacementFailsWithTheLeadership() throws Exception {
+    void replaceFailsWhenLeadershipEnds() throws Exception {
         log.hold();
         var replaced = files.replace(ONE, UTF_8.encode("lost"));
 
@@ -244,7 +244,7 @@ final class LeaderFilesTest {
     }
 
     @Test
-    void operationsOfManyThreadsReachTheFilesInTheOrderOfTheView() throws Exception {
+    void concurrentOperationsAreAppliedInViewOrder() throws Exception {
         var threads = new ArrayList<CompletableFuture<Void>>();
         for (var thread = 0; thread < 4; thread++) {
             var own = new FileName("paging/" + thread);

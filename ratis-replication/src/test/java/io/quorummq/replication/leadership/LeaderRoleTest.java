@@ -55,7 +55,7 @@ final class LeaderRoleTest {
     }
 
     @Test
-    void aNodeLeadsWhenReadyAndStopsWhenTheLeadershipIsLost() {
+    void servesWhenReadyAndStopsWhenLeadershipIsLost() {
         ballot.leadsIn = 3;
         leaderRole.onReady(3);
         await().until(() -> leaderRole.leadership().isPresent());
@@ -71,7 +71,7 @@ final class LeaderRoleTest {
     }
 
     @Test
-    void aLeaderWhoseFilesAreDamagedStepsDownOnceInATerm() {
+    void leaderWithDamagedFilesStepsDownOncePerTerm() {
         var damaged = new AtomicBoolean();
         var unsound = new UnsoundLeader("0", leaderRole, damaged::get);
         ballot.leadsIn = 3;
@@ -89,7 +89,7 @@ final class LeaderRoleTest {
     }
 
     @Test
-    void aLeadershipLostBeforeItIsReadyNeverBegins() {
+    void leadershipLostBeforeReadyNeverStarts() {
         leaderRole.onLost(3);
         leaderRole.onReady(3);
         ballot.leadsIn = 4;
@@ -100,7 +100,7 @@ final class LeaderRoleTest {
     }
 
     @Test
-    void aTermIsTakenAtMostOnce() {
+    void becomesLeaderAtMostOncePerTerm() {
         ballot.leadsIn = 3;
         leaderRole.onReady(3);
         await().until(() -> leaderRole.leadership().isPresent());
@@ -113,7 +113,7 @@ final class LeaderRoleTest {
     }
 
     @Test
-    void aLeadershipLostWhileItBeginsEndsAfterwards() {
+    void leadershipLostDuringStartupEndsAfterStartup() {
         var taking = new CountDownLatch(1);
         var lost = new CountDownLatch(1);
         replaceHandler(new RecordingHandler() {
@@ -136,7 +136,7 @@ final class LeaderRoleTest {
     }
 
     @Test
-    void aLeadershipThatCannotBeginIsGivenUpForGood() {
+    void stepsDownPermanentlyWhenStartupFails() {
         replaceHandler(new RecordingHandler() {
             @Override
             public void becomeLeader(Leadership leadership) throws Exception {
@@ -154,7 +154,7 @@ final class LeaderRoleTest {
     }
 
     @Test
-    void whoCannotServePassesTheLeadershipOnAndStepsDownWhenThatFails() {
+    void fencedLeaderTransfersLeadershipOrElseStepsDown() {
         ballot.hasSuccessor = true;
         ballot.leadsIn = 3;
         leaderRole.onReady(3);
@@ -173,7 +173,7 @@ final class LeaderRoleTest {
     }
 
     @Test
-    void aStepDownThatFailedIsAskedForAgain() {
+    void retriesFailedStepDown() {
         ballot.leadsIn = 3;
         ballot.stepDownFails = true;
         leaderRole.onReady(3);
@@ -190,7 +190,7 @@ final class LeaderRoleTest {
     }
 
     @Test
-    void aHandOverStopsThenFencesThenTransfers() throws Exception {
+    void transferStopsServingThenFencesThenTransfers() throws Exception {
         replaceHandler(new RecordingHandler() {
             @Override
             public void handOver(Leadership leadership) throws Exception {
@@ -211,7 +211,7 @@ final class LeaderRoleTest {
     }
 
     @Test
-    void aHandOverThatFailsEndsInSteppingDownNeverInTakingUpTheTermAgain() {
+    void failedTransferStepsDownAndNeverResumesTerm() {
         ballot.leadsIn = 3;
         ballot.transferFails = true;
         leaderRole.onReady(3);
@@ -231,7 +231,7 @@ final class LeaderRoleTest {
     }
 
     @Test
-    void handingOverToItselfIsRefusedAndChangesNothing() {
+    void rejectsTransferToSelfWithoutChanges() {
         ballot.leadsIn = 3;
         leaderRole.onReady(3);
         await().until(() -> leaderRole.leadership().isPresent());
@@ -244,7 +244,7 @@ final class LeaderRoleTest {
     }
 
     @Test
-    void aLeadershipLostInTheMiddleOfItsHandOverIsNotTransferredTwice() {
+    void leadershipLostDuringTransferIsNotTransferredTwice() {
         replaceHandler(new RecordingHandler() {
             @Override
             public void handOver(Leadership leadership) throws Exception {
@@ -268,7 +268,7 @@ final class LeaderRoleTest {
     }
 
     @Test
-    void theSecondOfTwoHandOversIsRefused() throws Exception {
+    void rejectsSecondConcurrentTransfer() throws Exception {
         ballot.leadsIn = 3;
         leaderRole.onReady(3);
         await().until(() -> leaderRole.leadership().isPresent());
@@ -282,7 +282,7 @@ final class LeaderRoleTest {
     }
 
     @Test
-    void aNodeThatStopsPassesTheLeadershipOnAndLeadsNoMore() throws Exception {
+    void retiringNodeTransfersLeadershipAndNeverServesAgain() throws Exception {
         ballot.hasSuccessor = true;
         ballot.leadsIn = 3;
         leaderRole.onReady(3);
@@ -297,7 +297,7 @@ final class LeaderRoleTest {
     }
 
     @Test
-    void aNodeThatStopsKeepsWhatNobodyCanTake() throws Exception {
+    void retiringNodeWithoutSuccessorDoesNotStepDown() throws Exception {
         ballot.leadsIn = 3;
         leaderRole.onReady(3);
         await().until(() -> leaderRole.leadership().isPresent());
@@ -311,7 +311,7 @@ final class LeaderRoleTest {
     }
 
     @Test
-    void aLeadershipThatBeginsWhenTheNodeStopsIsGivenUp() throws Exception {
+    void retiringAbortsLeadershipThatIsStarting() throws Exception {
         var taking = new CountDownLatch(1);
         replaceHandler(new RecordingHandler() {
             @Override
@@ -334,7 +334,7 @@ final class LeaderRoleTest {
     }
 
     @Test
-    void closingEndsTheLeadershipForGood() {
+    void closeEndsLeadershipPermanently() {
         leaderRole.onReady(3);
         await().until(() -> leaderRole.leadership().isPresent());
 

@@ -44,7 +44,7 @@ final class LogWriterTest {
     }
 
     @Test
-    void aLoneOperationGoesOutAtOnce() throws Exception {
+    void singleOperationIsSubmittedImmediately() throws Exception {
         append(1);
 
         awaitSent(1);
@@ -55,7 +55,7 @@ final class LogWriterTest {
     }
 
     @Test
-    void whileAnEntryIsInFlightOperationsGatherAndGoOutTogetherWhenItReturns() throws Exception {
+    void batchesOperationsWhileEntryIsInFlight() throws Exception {
         append(1);
         awaitSent(1);
         append(2);
@@ -71,7 +71,7 @@ final class LogWriterTest {
     }
 
     @Test
-    void afterManyOperationsTheNextEntryWaitsForAsMany() throws Exception {
+    void afterLargeBatchNextEntryWaitsForSameNumberOfOperations() throws Exception {
         manyOperationsReturnWhileOneWaits();
 
         appendAll(67, 130);
@@ -83,7 +83,7 @@ final class LogWriterTest {
     }
 
     @Test
-    void afterManyOperationsTheNextEntryWaitsNoLongerThanFiveMilliseconds() throws Exception {
+    void afterLargeBatchNextEntryWaitsAtMostFiveMilliseconds() throws Exception {
         manyOperationsReturnWhileOneWaits();
 
         nanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(5));
@@ -93,7 +93,7 @@ final class LogWriterTest {
     }
 
     @Test
-    void whatNobodyWaitsForGoesOutWithTheNextThatIsAwaited() throws Exception {
+    void unawaitedOperationIsSubmittedWithNextAwaitedOne() throws Exception {
         log.append(MemoryState.number(1), new Unawaited());
         assertThat(log.submitOne()).isFalse();
 
@@ -104,7 +104,7 @@ final class LogWriterTest {
     }
 
     @Test
-    void whatNobodyWaitsForGoesOutAloneAfterTenMilliseconds() throws Exception {
+    void unawaitedOperationIsSubmittedAloneAfterTenMilliseconds() throws Exception {
         log.append(MemoryState.number(1), new Unawaited());
 
         nanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(10));
@@ -114,7 +114,7 @@ final class LogWriterTest {
     }
 
     @Test
-    void aBarrierSendsOffWhatNobodyWaitedFor() throws Exception {
+    void barrierFlushesUnawaitedOperations() throws Exception {
         nextReply = CompletableFuture.completedFuture(Outcome.APPLIED);
         log.append(MemoryState.number(1), new Unawaited());
 
@@ -139,7 +139,7 @@ final class LogWriterTest {
     }
 
     @Test
-    void aFullEntryGoesOutWhileOthersAreInFlightButNeverMoreThanAllowed() throws Exception {
+    void fullEntriesAreSubmittedUpToInFlightLimit() throws Exception {
         append(1);
         awaitSent(1);
         for (var i = 2; i < 10; i++) {
@@ -155,7 +155,7 @@ final class LogWriterTest {
     }
 
     @Test
-    void callbacksComeInOrderWhateverTheOrderOfReplies() throws Exception {
+    void callbacksRunInOrderRegardlessOfReplyOrder() throws Exception {
         append(1);
         awaitSent(1);
         log.append(large(2, 64 << 10), acks.of(2));
@@ -168,7 +168,7 @@ final class LogWriterTest {
     }
 
     @Test
-    void bytesAreCopiedWhenTheyAreHandedOver() throws Exception {
+    void appendCopiesBytes() throws Exception {
         append(1);
         awaitSent(1);
         var bytes = ByteBuffer.allocate(Long.BYTES).putLong(42).flip();
@@ -183,7 +183,7 @@ final class LogWriterTest {
     }
 
     @Test
-    void aRefusalKnownAtOnceFencesBeforeTheNextEntryGoesOut() throws Exception {
+    void immediateRejectionFencesBeforeNextSubmission() throws Exception {
         nextReply = CompletableFuture.failedFuture(new IllegalStateException("resource unavailable"));
 
         append(1);
@@ -197,7 +197,7 @@ final class LogWriterTest {
     }
 
     @Test
-    void aReplyThatTheEntryDoesNotCountFences() throws Exception {
+    void droppedEntryFencesWriter() throws Exception {
         append(1);
         awaitSent(1);
 
@@ -208,7 +208,7 @@ final class LogWriterTest {
     }
 
     @Test
-    void fencingFailsEverythingPendingInOrderAndLateRepliesChangeNothing() throws Exception {
+    void fencingFailsPendingOperationsInOrderAndIgnoresLateReplies() throws Exception {
         append(1);
         awaitSent(1);
         append(2);
@@ -226,7 +226,7 @@ final class LogWriterTest {
     }
 
     @Test
-    void anEntryWithoutAnAnswerForTooLongFences() throws Exception {
+    void replyTimeoutFencesWriter() throws Exception {
         append(1);
         awaitSent(1);
         log.fenceIfOverdue();
@@ -242,7 +242,7 @@ final class LogWriterTest {
     }
 
     @Test
-    void timeInWhichTheProcessStoodStillIsNoWaitForAnAnswer() throws Exception {
+    void processPauseDoesNotCountTowardReplyTimeout() throws Exception {
         append(1);
         awaitSent(1);
 
@@ -255,7 +255,7 @@ final class LogWriterTest {
     }
 
     @Test
-    void aBarrierWaitsForAllBeforeItAndForNothingAfterIt() throws Exception {
+    void barrierWaitsOnlyForEarlierOperations() throws Exception {
         assertThat(log.barrier()).succeedsWithin(10, TimeUnit.SECONDS);
         append(1);
         awaitSent(1);
@@ -275,7 +275,7 @@ final class LogWriterTest {
     }
 
     @Test
-    void writersWaitForRoomAndGoOnWhenThereIsSome() throws Exception {
+    void appendBlocksUntilCapacityIsAvailable() throws Exception {
         replace(limits(1, 128 << 10, 30_000));
         append(0);
         awaitSent(1);
@@ -290,7 +290,7 @@ final class LogWriterTest {
     }
 
     @Test
-    void aWriterThatWaitsForRoomIsWokenByFencing() throws Exception {
+    void fencingWakesBlockedAppend() throws Exception {
         replace(limits(1, 64 << 10, 30_000));
         append(0);
         awaitSent(1);
@@ -304,7 +304,7 @@ final class LogWriterTest {
     }
 
     @Test
-    void aWriterDoesNotWaitForRoomForEver() throws Exception {
+    void blockedAppendTimesOut() throws Exception {
         replace(limits(1, 64 << 10, 50));
         append(0);
         awaitSent(1);
@@ -317,14 +317,14 @@ final class LogWriterTest {
     }
 
     @Test
-    void anOperationTooLargeForAnEntryIsRefused() {
+    void rejectsOperationTooLargeForEntry() {
         assertThatThrownBy(() -> log.append(large(1, (64 << 10) + 1), acks.of(1)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("allowed: 65536");
     }
 
     @Test
-    void operationsOfManyThreadsKeepEachThreadsOrder() throws Exception {
+    void concurrentAppendsKeepPerThreadOrder() throws Exception {
         var threads = LongStream.range(0, 4)
                 .mapToObj(t -> CompletableFuture.runAsync(() -> {
                     try {

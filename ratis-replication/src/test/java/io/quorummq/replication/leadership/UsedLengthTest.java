@@ -16,7 +16,7 @@ final class UsedLengthTest {
     Path directory;
 
     @Test
-    void theNextLeaderKnowsWhereWritingEndedUntilItWritesItself() throws Exception {
+    void nextLeaderKnowsUsedLengthUntilItWrites() throws Exception {
         try (var log = new HeldLog(directory, WritingLimits.DEFAULT)) {
             var first = log.files();
             var file = first.create(NAME);

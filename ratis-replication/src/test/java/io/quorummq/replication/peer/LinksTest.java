@@ -51,7 +51,7 @@ final class LinksTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void framesOfAnySizeAreAnsweredUntilThePortCloses(boolean isTls) throws Exception {
+    void echoesFramesOfAnySizeUntilPortCloses(boolean isTls) throws Exception {
         var tls = isTls ? new Authority().filesIn(directory) : null;
         echo(tls);
         try (var link = new Links(tls == null ? null : tls.config()).to(address)) {
@@ -71,7 +71,7 @@ final class LinksTest {
     }
 
     @Test
-    void whoHasNoCertificateOfTheClusterIsNotServed() throws Exception {
+    void rejectsClientWithoutClusterCertificate() throws Exception {
         var own = new Authority().filesIn(directory.resolve("own"));
         var stranger = new Authority().filesIn(directory.resolve("stranger"));
         // Make the client trust the node, so that the rejection comes from the node.
@@ -86,14 +86,14 @@ final class LinksTest {
     }
 
     @Test
-    void aFrameThatIsTooLargeEndsTheLink() throws Exception {
+    void oversizedFrameClosesLink() throws Exception {
         echo(null);
 
         assertRefused(new Links(null), BytesValue.of(ByteString.copyFrom(new byte[Links.FRAME_BYTES_MAX])));
     }
 
     @Test
-    void aPortThatKnowsGrpcAloneIsToldApart() throws Exception {
+    void connectFailsOnGrpcOnlyPort() throws Exception {
         server = builder().build().start();
 
         try (var link = new Links(null).to(address)) {

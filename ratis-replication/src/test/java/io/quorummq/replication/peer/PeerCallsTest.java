@@ -58,7 +58,7 @@ final class PeerCallsTest {
     }
 
     @Test
-    void theServiceGetsTheBytesAndTheCallerItsAnswer() throws Exception {
+    void deliversRequestAndResponseBytes() throws Exception {
         listen(null, new Named("echo", CompletableFuture::completedFuture));
         var large = new byte[PeerProtocol.MESSAGE_BYTES_MAX];
         large[large.length - 1] = 7;
@@ -73,7 +73,7 @@ final class PeerCallsTest {
     }
 
     @Test
-    void messagesHaveALimit() throws Exception {
+    void enforcesMessageSizeLimit() throws Exception {
         listen(
                 null,
                 new Named(
@@ -89,7 +89,7 @@ final class PeerCallsTest {
     }
 
     @Test
-    void aRefusalReachesTheCallerWithItsReason() throws Exception {
+    void rejectionReachesCallerWithReason() throws Exception {
         listen(
                 null,
                 new Named("no", request -> CompletableFuture.failedFuture(new PeerRefusal("not now: \u00e4\u6d88\n"))));
@@ -105,7 +105,7 @@ final class PeerCallsTest {
     }
 
     @Test
-    void anyOtherFailureIsNeitherRefusalNorUnsent() throws Exception {
+    void serviceFailureIsReportedAsUnknownOutcome() throws Exception {
         listen(null, new Named("broken", request -> {
             throw new IllegalStateException("a bug");
         }));
@@ -117,7 +117,7 @@ final class PeerCallsTest {
     }
 
     @Test
-    void aNodeOfAnotherClusterIsRefused() throws Exception {
+    void rejectsNodeOfAnotherCluster() throws Exception {
         listen(null, new Named("echo", CompletableFuture::completedFuture));
         var other = UUID.randomUUID();
         var stranger = opened(new PeerCalls(other, null, executor));
@@ -131,7 +131,7 @@ final class PeerCallsTest {
     }
 
     @Test
-    void aNodeThatDoesNotListenWasCertainlyNotReachedAndIsFoundAsSoonAsItDoes() throws Exception {
+    void unreachableNodeFailsAsNotSentAndIsReachedOnceListening() throws Exception {
         var calls = calls(null);
         for (var i = 0; i < 5; i++) {
             assertThatThrownBy(
@@ -146,7 +146,7 @@ final class PeerCallsTest {
     }
 
     @Test
-    void aCallThatTheOtherNodeDiedOverIsNotCalledUnsentNorSentAgain() throws Exception {
+    void callInterruptedByPeerFailureHasUnknownOutcomeAndIsNotResent() throws Exception {
         var arrived = new AtomicInteger();
         var port = listen(null, new Named("slow", request -> {
             arrived.incrementAndGet();
@@ -163,7 +163,7 @@ final class PeerCallsTest {
     }
 
     @Test
-    void aCallEndsAtItsLimitOnBothSides() throws Exception {
+    void timeoutEndsCallOnBothSides() throws Exception {
         var pending = new CompletableFuture<byte[]>();
         listen(null, new Named("slow", request -> pending));
 
@@ -176,7 +176,7 @@ final class PeerCallsTest {
     }
 
     @Test
-    void aCallerThatGivesUpIsHeardOfByTheService() throws Exception {
+    void cancellationReachesService() throws Exception {
         var pending = new CompletableFuture<byte[]>();
         var arrived = new CompletableFuture<Void>();
         listen(null, new Named("slow", request -> {
@@ -192,7 +192,7 @@ final class PeerCallsTest {
     }
 
     @Test
-    void nodesOfOneAuthorityTalkOverTls() throws Exception {
+    void nodesWithSameCaCommunicateOverTls() throws Exception {
         var authority = new Authority();
         listen(authority.filesIn(directory.resolve("n1")), new Named("echo", CompletableFuture::completedFuture));
 
@@ -202,7 +202,7 @@ final class PeerCallsTest {
     }
 
     @Test
-    void whoeverShowsNoGoodCertificateIsNotLetIn() throws Exception {
+    void rejectsClientWithoutValidCertificate() throws Exception {
         var authority = new Authority();
         var served = new AtomicInteger();
         listen(authority.filesIn(directory.resolve("n1")), new Named("count", request -> {
@@ -224,7 +224,7 @@ final class PeerCallsTest {
     }
 
     @Test
-    void aServerWithoutAGoodCertificateIsNotTrusted() throws Exception {
+    void rejectsServerWithoutValidCertificate() throws Exception {
         var authority = new Authority();
         listen(
                 authority.filesIn(directory.resolve("n1"), Instant.now().minusSeconds(60)),
@@ -238,7 +238,7 @@ final class PeerCallsTest {
     }
 
     @Test
-    void renewedFilesAreInForceWithoutARestartOfEitherEnd() throws Exception {
+    void renewedTlsFilesApplyWithoutRestart() throws Exception {
         var authority = new Authority();
         var past = Instant.now().minusSeconds(60);
         listen(authority.filesIn(directory.resolve("n1"), past), new Named("echo", CompletableFuture::completedFuture));
@@ -254,7 +254,7 @@ final class PeerCallsTest {
     }
 
     @Test
-    void filesThatDoNotFitTogetherLeaveTheLastOnesInForce() throws Exception {
+    void mismatchedTlsFilesLeavePreviousOnesInEffect() throws Exception {
         var authority = new Authority();
         var n1 = authority.filesIn(directory.resolve("n1"));
         var ticks = new AtomicLong();
@@ -276,7 +276,7 @@ final class PeerCallsTest {
     }
 
     @Test
-    void aMissingTlsFileIsNamed() throws Exception {
+    void errorNamesMissingTlsFile() throws Exception {
         assertThat(TlsFiles.in(directory)).isEmpty();
         new Authority().filesIn(directory);
         Files.delete(directory.resolve(TlsFiles.KEY));

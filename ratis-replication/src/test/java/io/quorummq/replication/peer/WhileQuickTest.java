@@ -16,7 +16,7 @@ final class WhileQuickTest {
     private final WhileQuick executor = new WhileQuick(elsewhere::add, () -> TimeUnit.MILLISECONDS.toNanos(millis));
 
     @Test
-    void quickTasksRunAtOnce() {
+    void fastTasksRunOnCallingThread() {
         executor.execute(() -> takes(5, "a"));
         executor.execute(() -> takes(5, "b"));
 
@@ -25,7 +25,7 @@ final class WhileQuickTest {
     }
 
     @Test
-    void afterASlowOneTheNextRunElsewhereUntilTheyAreQuickAgain() {
+    void afterSlowTaskOffloadsUntilTasksAreFastAgain() {
         executor.execute(() -> takes(500, "slow"));
         millis += 9_000;
         executor.execute(() -> takes(500, "slow too"));

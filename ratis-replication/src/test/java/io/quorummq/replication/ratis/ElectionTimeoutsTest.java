@@ -23,14 +23,14 @@ final class ElectionTimeoutsTest {
     private long term = 3;
 
     @Test
-    void asConfiguredWhileALeaderIsHeardInTime() {
+    void usesConfiguredTimeoutsWhileLeaderIsResponsive() {
         pass(Duration.ofMinutes(5));
 
         assertWaits(500, 1000);
     }
 
     @Test
-    void aLeaderThatWasSilentAndCameBackIsWaitedForTwiceAsLongAsThat() {
+    void timeoutBecomesTwiceASilenceThatEnded() {
         silence(Duration.ofMillis(900));
         pass(LOOK);
 
@@ -38,14 +38,14 @@ final class ElectionTimeoutsTest {
     }
 
     @Test
-    void aSilenceThatLastsChangesNothing() {
+    void ongoingSilenceDoesNotChangeTimeouts() {
         silence(Duration.ofSeconds(30));
 
         assertWaits(500, 1000);
     }
 
     @Test
-    void clientsOfALeaderThatVanishedNeverWaitForLongerThanSomeSeconds() {
+    void timeoutsAreCappedAtAFewSeconds() {
         silence(Duration.ofMinutes(1));
         pass(LOOK);
 
@@ -53,7 +53,7 @@ final class ElectionTimeoutsTest {
     }
 
     @Test
-    void aSilenceThatAnotherLeaderEndedSaysNothingOfThisOne() {
+    void ignoresSilenceEndedByNewLeader() {
         silence(Duration.ofMillis(900));
         term++;
         pass(LOOK);
@@ -62,7 +62,7 @@ final class ElectionTimeoutsTest {
     }
 
     @Test
-    void electionsThatFollowEachOtherComeEverMoreSlowly() {
+    void repeatedElectionsBackOffExponentially() {
         pass(LOOK);
         for (int election = 1; election <= 4; election++) {
             elect();
@@ -80,7 +80,7 @@ final class ElectionTimeoutsTest {
     }
 
     @Test
-    void whenItIsCalmAgainAllIsAsConfigured() {
+    void returnsToConfiguredTimeoutsAfterCalmPeriod() {
         pass(LOOK);
         for (int election = 1; election <= 20; election++) {
             elect();
@@ -93,7 +93,7 @@ final class ElectionTimeoutsTest {
     }
 
     @Test
-    void aProcessThatStoodStillAgainAndAgainWaitsLonger() {
+    void repeatedProcessPausesIncreaseTimeouts() {
         pass(LOOK);
         timeouts.alive(Duration.ofSeconds(9));
         pass(LOOK);
@@ -105,7 +105,7 @@ final class ElectionTimeoutsTest {
     }
 
     @Test
-    void aLeaderThatStoodStillGivesTheOthersTimeToAnswer() {
+    void pausedLeaderGivesFollowersExtraTime() {
         nanos.addAndGet(TimeUnit.SECONDS.toNanos(4));
         synchronized (division) {
             assertThat(timeouts.maxRpcTimeoutMs()).isEqualTo(5000);
@@ -118,7 +118,7 @@ final class ElectionTimeoutsTest {
     }
 
     @Test
-    void theOthersHaveTheirWholeTimeAfterALeaderRunsAgain() {
+    void followersGetFullTimeoutAfterLeaderResumes() {
         nanos.addAndGet(TimeUnit.SECONDS.toNanos(2));
         timeouts.alive(Duration.ofSeconds(2));
 
@@ -133,7 +133,7 @@ final class ElectionTimeoutsTest {
 
     /** Ratis does not hold its lock when it asks how long to sleep. */
     @Test
-    void whoeverStoodStillLooksAroundAsSoonAsEver() {
+    void processPauseDoesNotLengthenSleepTime() {
         nanos.addAndGet(TimeUnit.MINUTES.toNanos(10));
 
         assertThat(timeouts.maxRpcTimeoutMs()).isEqualTo(1000);
@@ -144,7 +144,7 @@ final class ElectionTimeoutsTest {
      * if that range is empty.
      */
     @Test
-    void whoeverReadsTheShortestWaitFindsNoLongestOneBelowIt() {
+    void maximumIsNeverBelowPreviouslyReadMinimum() {
         silence(Duration.ofMinutes(1));
         pass(LOOK);
         assertWaits(4000, 8000);

@@ -17,7 +17,7 @@ final class FollowerLagTest {
     private FollowerLag.Follower far = lag.join(() -> wakes++);
 
     @Test
-    void theSlowerOneIsLateForNoLongerThanTheLag() {
+    void slowerFollowerIsDelayedByAtMostTheLag() {
         trial(near, far, 1, 3);
         assertThat(near.holdNanos()).isZero();
 
@@ -29,7 +29,7 @@ final class FollowerLagTest {
     }
 
     @Test
-    void whenThePromptOneIsSlowTheOtherGetsAllAtOnceAndTheyChangePlaces() {
+    void followersSwapRolesWhenPromptOneSlowsDown() {
         trial(near, far, 1, 3);
         near.sent();
         now += 10 * MILLI;
@@ -43,7 +43,7 @@ final class FollowerLagTest {
     }
 
     @Test
-    void whenThePromptOneGoesTheOtherIsWokenAndStaysPrompt() {
+    void laggingFollowerIsWokenWhenPromptOneLeaves() {
         trial(near, far, 1, 3);
 
         near.leave();
@@ -54,7 +54,7 @@ final class FollowerLagTest {
     }
 
     @Test
-    void noneIsLateDuringAHandOver() {
+    void noFollowerLagsDuringLeadershipTransfer() {
         var handOver = new CompletableFuture<Void>();
         lag.suspendUntil(handOver);
         trial(near, far, 1, 3);
@@ -66,14 +66,14 @@ final class FollowerLagTest {
     }
 
     @Test
-    void noneIsLateWhileAMemberIsMissing() {
+    void noFollowerLagsWhileMemberIsMissing() {
         trial(near, far, 1, 4);
 
         assertThat(far.holdNanos()).isZero();
     }
 
     @Test
-    void oneThatIsSlowAnywayIsNotHeldBack() {
+    void alreadySlowFollowerIsNotDelayed() {
         trial(near, far, 60, 3);
         far.sent();
 
@@ -81,7 +81,7 @@ final class FollowerLagTest {
     }
 
     @Test
-    void aLagOfZeroTurnsItOff() {
+    void zeroLagDisablesBatching() {
         lag = new FollowerLag(Duration.ZERO, () -> now);
         near = lag.join(() -> {});
         far = lag.join(() -> {});

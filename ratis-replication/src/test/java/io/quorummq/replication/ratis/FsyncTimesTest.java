@@ -11,7 +11,7 @@ final class FsyncTimesTest {
     private final FsyncTimes times = new FsyncTimes(() -> now);
 
     @Test
-    void allAreCountedAndTheLastAreSummedUp() {
+    void countsAllFsyncsAndSummarizesRecentOnes() {
         assertThat(times.summary()).isEqualTo(new FsyncTimes.Summary(0, 0, 0, 0));
 
         take(1_000_000);

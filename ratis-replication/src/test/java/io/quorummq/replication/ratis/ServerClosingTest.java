@@ -36,7 +36,7 @@ final class ServerClosingTest {
     private final CountDownLatch closing = new CountDownLatch(1);
 
     @Test
-    void theThreadThatEvictsTheCacheIsGoneBeforeTheLogIsLocked() throws Exception {
+    void stopsCacheEvictionThreadBeforeLockingLog() throws Exception {
         closing.countDown();
         try (var server = server()) {
             server.start();
@@ -52,7 +52,7 @@ final class ServerClosingTest {
     }
 
     @Test
-    void aCloseThatDoesNotEndIsReportedWithThePlaceWhereItHangs() throws Exception {
+    void closeTimeoutReportsStackTraceOfClosingThread() throws Exception {
         try (var server = server()) {
             server.start();
             var division = server.getDivision(server.getGroupIds().iterator().next());

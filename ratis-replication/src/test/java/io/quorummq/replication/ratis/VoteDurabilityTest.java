@@ -33,7 +33,7 @@ final class VoteDurabilityTest {
     private final List<String> failures = new ArrayList<>();
 
     @Test
-    void theDirectoryIsSyncedAfterEachChangedVoteAndBeforeItCounts() throws Exception {
+    void syncsDirectoryAfterEachChangedVote() throws Exception {
         try (var storage = storage(directory)) {
             var syncs = new ArrayList<String>();
             var file = storage.getStorageDir().getCurrentDir().toPath().resolve("raft-meta");
@@ -53,7 +53,7 @@ final class VoteDurabilityTest {
     }
 
     @Test
-    void aVoteThatCannotBeMadeDurableHaltsTheProcess() throws Exception {
+    void haltsWhenVoteCannotBeMadeDurable() throws Exception {
         try (var storage = storage(directory)) {
             var fail = new boolean[1];
             VoteDurability.install(storage, (reason, failure) -> failures.add(reason), () -> {
@@ -72,7 +72,7 @@ final class VoteDurabilityTest {
     }
 
     @Test
-    void aVoteForWhichTheDiskHasNoRoomLeavesTheOldOneReadable() throws Exception {
+    void fullDiskLeavesPreviousVoteReadable() throws Exception {
         var mount = mounted(directory.resolve("image"));
         try (var storage = storage(mount.resolve("raft"))) {
             VoteDurability.install(storage, (reason, failure) -> failures.add(reason));
@@ -95,7 +95,7 @@ final class VoteDurabilityTest {
      * always lost.
      */
     @Test
-    void aVoteSurvivesAPowerCutRightAfterIt() throws Exception {
+    void voteSurvivesImmediatePowerFailure() throws Exception {
         var image = directory.resolve("image");
         var mount = mounted(image);
         try {

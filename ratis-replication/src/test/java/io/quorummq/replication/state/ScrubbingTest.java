@@ -69,7 +69,7 @@ final class ScrubbingTest {
     }
 
     @Test
-    void aRoundReadsAllAndSaysSo() throws Exception {
+    void roundReadsAllFilesAndReportsTotals() throws Exception {
         var round = scrubbing.scrubNow().get(30, TimeUnit.SECONDS);
 
         assertThat(round).isEqualTo(new Scrubbing.Round(NOON, 1, BLOCKS * BLOCK, List.of()));
@@ -77,7 +77,7 @@ final class ScrubbingTest {
     }
 
     @Test
-    void damageIsNamedByFileAndOffsetAndTold() throws Exception {
+    void reportsDamageByFileAndOffset() throws Exception {
         damage(5 * BLOCK + 3);
 
         var round = scrubbing.scrubNow().get(30, TimeUnit.SECONDS);
@@ -89,7 +89,7 @@ final class ScrubbingTest {
     }
 
     @Test
-    void regularRoundsReadSlowlyAndRestInBetween() throws Exception {
+    void periodicRoundsAreThrottledAndPauseInBetween() throws Exception {
         for (var tick = 0; tick < BLOCKS - 1; tick++) {
             scrubbing.tick();
         }
@@ -108,7 +108,7 @@ final class ScrubbingTest {
     }
 
     @Test
-    void closedFilesEndAFastRoundAndSuspendTheSlowOnes() {
+    void closedStoreFailsOnDemandRoundAndSuspendsPeriodicOnes() {
         store.close();
 
         scrubbing.tick();

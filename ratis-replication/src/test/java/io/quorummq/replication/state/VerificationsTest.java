@@ -12,7 +12,7 @@ final class VerificationsTest {
     private final Verifications verifications = new Verifications();
 
     @Test
-    void whoAsksBeforeWhileAndAfterHearsTheSame() {
+    void returnsSameHashBeforeDuringAndAfterComputation() {
         var before = verifications.at(7, 3);
         var computing = verifications.reached(7);
         var during = verifications.at(7, 7);
@@ -28,7 +28,7 @@ final class VerificationsTest {
     }
 
     @Test
-    void anEntryThatWasNoVerificationHasNoHash() {
+    void nonVerificationEntryHasNoHash() {
         assertThat(verifications.at(5, 5))
                 .failsWithin(Duration.ZERO)
                 .withThrowableThat()
@@ -36,7 +36,7 @@ final class VerificationsTest {
     }
 
     @Test
-    void onlyTheLastFewAreKept() {
+    void keepsOnlyMostRecentHashes() {
         for (var index = 1; index <= Verifications.KEPT_MAX + 1; index++) {
             verifications.reached(index).complete(hash(index));
         }
@@ -46,7 +46,7 @@ final class VerificationsTest {
     }
 
     @Test
-    void waitersAreFewAndHearOfTheEnd() {
+    void limitsWaitersAndFailsThemOnClose() {
         for (var index = 1; index <= Verifications.AWAITED_MAX; index++) {
             assertThat(verifications.at(index, 0)).isNotDone();
         }

@@ -22,7 +22,7 @@ final class DataFilesTest {
     private final DataFiles files = new DataFiles(disk(), "data", 2);
 
     @Test
-    void whatWasWrittenIsSyncedBeforeItsFileIsClosed() {
+    void syncsWrittenFileBeforeClosingIt() {
         write(A);
         write(B);
         write(C);
@@ -31,7 +31,7 @@ final class DataFilesTest {
     }
 
     @Test
-    void aFileThatIsOnTheDiskIsClosedFirst() {
+    void closesSyncedFilesFirst() {
         write(A);
         write(B);
         files.fsync(B);
@@ -45,7 +45,7 @@ final class DataFilesTest {
      * succeeded.
      */
     @Test
-    void aWriteThatWasLostFailsEveryLaterSyncAndNoReader() throws IOException {
+    void lostWriteFailsAllLaterSyncsButNoRead() throws IOException {
         write(A);
         write(B);
         failing = true;

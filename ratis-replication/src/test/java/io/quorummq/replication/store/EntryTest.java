@@ -19,7 +19,7 @@ final class EntryTest {
     private static final FileName NAME = new FileName("journal/activemq-data-1.amq");
 
     @Test
-    void everyOperationComesBackAsItWasWritten() {
+    void everyOperationRoundTrips() {
         var entry = new Entry(
                 3,
                 14,
@@ -36,7 +36,7 @@ final class EntryTest {
     }
 
     @Test
-    void writesThatContinueEachOtherBecomeOne() {
+    void mergesContiguousWrites() {
         var builder = new EntryBuilder(16);
         builder.write(FILE, 0, bytes("ab"));
         builder.write(FILE, 2, bytes("cd"));
@@ -53,7 +53,7 @@ final class EntryTest {
     }
 
     @Test
-    void aWriteBehindAnotherOperationIsNotJoinedToTheOneBefore() {
+    void doesNotMergeWritesAcrossAnotherOperation() {
         var builder = new EntryBuilder(16);
         builder.write(FILE, 0, bytes("ab"));
         builder.truncate(FILE, 0);
@@ -63,7 +63,7 @@ final class EntryTest {
     }
 
     @Test
-    void theSourceBufferIsCopiedAndItsPositionNotMoved() {
+    void copiesSourceBufferWithoutMovingItsPosition() {
         var source = bytes("xhello").position(1);
         var builder = new EntryBuilder(16);
         builder.write(FILE, 0, source);
@@ -75,7 +75,7 @@ final class EntryTest {
     }
 
     @Test
-    void anEntryHasALimitThatIsKnownBeforehand() {
+    void fitsPredictsEntrySizeLimit() {
         var builder = new EntryBuilder(16);
         int largest = Entry.BYTES_MAX - builder.size() - Entry.WRITE_BYTES;
 
@@ -88,7 +88,7 @@ final class EntryTest {
     }
 
     @Test
-    void anUnknownVersionIsRefusedInWords() {
+    void rejectsUnknownVersionWithClearMessage() {
         var encoded = new Entry(1, 1, 0, List.of()).encode();
         encoded.put(0, (byte) 9);
 
@@ -99,7 +99,7 @@ final class EntryTest {
     }
 
     @Test
-    void whateverIsCutOrChangedIsRefusedAndNothingElseHappens() {
+    void truncatedOrCorruptEntryThrowsOnlyFormatException() {
         long seed = Long.getLong(TestSeed.PROPERTY, 42);
         var random = new SplittableRandom(seed);
         var whole = new Entry(
@@ -126,12 +126,12 @@ final class EntryTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "/etc/passwd", "a//b", "a/", "..", "a/../b", "./a", "a\nb", "a\\b"})
-    void namesThatLeadElsewhereAreRefused(String name) {
+    void rejectsUnsafeFileNames(String name) {
         assertThatThrownBy(() -> new FileName(name)).isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test
-    void namesHaveALimit() {
+    void limitsFileNameLength() {
         assertThat(new FileName("x".repeat(FileName.BYTES_MAX)).value()).hasSize(FileName.BYTES_MAX);
         assertThatThrownBy(() -> new FileName("x".repeat(FileName.BYTES_MAX + 1)))
                 .isInstanceOf(IllegalArgumentException.class)

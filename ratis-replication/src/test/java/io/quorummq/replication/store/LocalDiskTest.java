@@ -47,7 +47,7 @@ final class LocalDiskTest {
     }
 
     @Test
-    void filledFilesAreReallyAllocated() throws Exception {
+    void fillAllocatesDiskBlocks() throws Exception {
         try (var store = opened(-1)) {
             var builder = new EntryBuilder(1024);
             builder.create(FileId.FIRST, new FileName("a"));
@@ -64,7 +64,7 @@ final class LocalDiskTest {
     }
 
     @Test
-    void readersSeeWhatIsSettledWhileTheSameBlocksAreWritten() throws Exception {
+    void readersSeeAppliedDataWhileSameBlocksAreWritten() throws Exception {
         var file = FileId.FIRST;
         int entries = 3000;
         var settled = new AtomicLong();
@@ -105,7 +105,7 @@ final class LocalDiskTest {
     }
 
     @Test
-    void anInterruptedReaderReadsAndDisturbsNobody() throws Exception {
+    void interruptedReaderSucceedsWithoutAffectingOthers() throws Exception {
         try (var store = opened(-1)) {
             var builder = new EntryBuilder(64);
             builder.create(FileId.FIRST, new FileName("a"));
@@ -128,7 +128,7 @@ final class LocalDiskTest {
     }
 
     @Test
-    void anInterruptOfTheApplyThreadIsNoDiskError() throws Exception {
+    void interruptOfApplyThreadIsNotADiskError() throws Exception {
         try (var store = opened(-1)) {
             var builder = new EntryBuilder(64);
             builder.create(FileId.FIRST, new FileName("a"));
@@ -145,7 +145,7 @@ final class LocalDiskTest {
     }
 
     @Test
-    void damageOnTheDiskIsNamedByFileAndOffset() throws IOException {
+    void reportsDiskDamageByFileAndOffset() throws IOException {
         try (var store = opened(-1)) {
             var builder = new EntryBuilder(64);
             builder.create(FileId.FIRST, new FileName("journal/a"));
@@ -163,7 +163,7 @@ final class LocalDiskTest {
     }
 
     @Test
-    void aLostFileIsDamageAndNotZeros() throws IOException {
+    void missingFileIsReportedAsDamage() throws IOException {
         try (var store = opened(-1)) {
             var builder = new EntryBuilder(64);
             builder.create(FileId.FIRST, new FileName("a"));
@@ -181,7 +181,7 @@ final class LocalDiskTest {
     }
 
     @Test
-    void moreFilesThanMayBeOpenAreNoTrouble() throws IOException {
+    void handlesMoreFilesThanOpenFileLimit() throws IOException {
         try (var store = Store.open(new LocalDisk(directory), new StoreSettings(64 << 10, 2))) {
             store.recover(-1);
             var builder = new EntryBuilder(64);

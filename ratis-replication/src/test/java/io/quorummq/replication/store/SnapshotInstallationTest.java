@@ -22,7 +22,7 @@ final class SnapshotInstallationTest {
     private final long seed = TestSeed.get();
 
     @Test
-    void anInstallationKilledAtAnyStepEndsInTheOldStateOrTheNewOne() {
+    void crashAtAnyStepLeavesOldOrNewState() {
         int old = 0;
         int fresh = 0;
         for (int round = 0; round < 10 * Integer.getInteger("store.simulation.effort", 1); round++) {
@@ -47,7 +47,7 @@ final class SnapshotInstallationTest {
     }
 
     @Test
-    void anInstallationKilledAgainWhileItTakesItsPlaceEndsInOneOfTheTwoStates() {
+    void repeatedCrashDuringRollForwardLeavesOldOrNewState() {
         for (int round = 0; round < 3 * Integer.getInteger("store.simulation.effort", 1); round++) {
             long worldSeed = seed + round;
             for (long cut = 1; ; cut++) {
@@ -69,7 +69,7 @@ final class SnapshotInstallationTest {
     }
 
     @Test
-    void anInstallationThatTheDiskRefusedAtAnyStepIsDroppedAndSucceedsLater() {
+    void diskErrorAtAnyStepDiscardsImportAndRetrySucceeds() {
         for (int round = 0; round < 5 * Integer.getInteger("store.simulation.effort", 1); round++) {
             long worldSeed = seed + round;
             for (long step = 1; ; step++) {
@@ -91,7 +91,7 @@ final class SnapshotInstallationTest {
     }
 
     @Test
-    void aDamagedReplicaFetchesOnlyTheBlocksThatDiffer() {
+    void damagedReplicaFetchesOnlyDifferingBlocks() {
         var source = new SimulatedWorld(seed);
         for (int i = 0; i < 300 || source.model.files.size() < 3; i++) {
             source.step();
@@ -122,7 +122,7 @@ final class SnapshotInstallationTest {
     }
 
     @Test
-    void filesThatStayWhereTheyAreAreMadeDurableToo() {
+    void filesKeptInPlaceAreMadeDurable() {
         var source = new SimulatedWorld(seed);
         for (int i = 0; i < 100; i++) {
             source.step();
@@ -142,7 +142,7 @@ final class SnapshotInstallationTest {
     }
 
     @Test
-    void theInstalledStateStandsThoughTheOldOneWasLater() {
+    void importedStateReplacesNewerLocalState() {
         var source = new SimulatedWorld(seed);
         for (int i = 0; i < 50; i++) {
             source.step();
@@ -165,7 +165,7 @@ final class SnapshotInstallationTest {
     }
 
     @Test
-    void whatOneSourceHasSentIsNotCopiedAgainFromTheNext() {
+    void resumedImportDoesNotCopyReceivedBlocksAgain() {
         var source = new SimulatedWorld(seed);
         for (int i = 0; i < 300 || source.model.files.size() < 3; i++) {
             source.step();
@@ -192,7 +192,7 @@ final class SnapshotInstallationTest {
     }
 
     @Test
-    void theNextSourceMayHaveOtherFiles() {
+    void resumedImportHandlesSourceWithDifferentFiles() {
         var source = new SimulatedWorld(seed);
         var disk = new SimulatedDisk();
         for (int attempt = 0; attempt < 20; attempt++) {
@@ -219,7 +219,7 @@ final class SnapshotInstallationTest {
     }
 
     @Test
-    void anAbandonedInstallationLeavesNothingBehind() {
+    void abandonedImportLeavesNoFiles() {
         var source = new SimulatedWorld(seed);
         for (int i = 0; i < 100; i++) {
             source.step();
@@ -236,7 +236,7 @@ final class SnapshotInstallationTest {
     }
 
     @Test
-    void aCompleteInstallationThatIsDroppedIsNeverTakenForWhole() {
+    void partlyDeletedImportIsNeverTreatedAsComplete() {
         var source = new SimulatedWorld(seed);
         for (int i = 0; i < 100; i++) {
             source.step();
@@ -261,7 +261,7 @@ final class SnapshotInstallationTest {
     }
 
     @Test
-    void blocksThatAreMissingAreNotPassedOver() {
+    void completeFailsWhileBlocksAreMissing() {
         var source = new SimulatedWorld(seed);
         for (int i = 0; i < 100 || source.model.files.values().stream().allMatch(file -> file.zeroFrom == 0); i++) {
             source.step();
@@ -276,7 +276,7 @@ final class SnapshotInstallationTest {
     }
 
     @Test
-    void aSourceDoesNotPassOnItsOwnDamage() {
+    void sourceDoesNotSendDamagedBlock() {
         var source = new SimulatedWorld(seed);
         for (int i = 0; i < 100 || source.model.files.values().stream().allMatch(file -> file.zeroFrom == 0); i++) {
             source.step();

@@ -19,7 +19,7 @@ final class StoreArchitectureTest {
             .importPackages("io.quorummq.replication.store");
 
     @Test
-    void theStoreKnowsOnlyTheJdkAndWhoMayReadAFile() {
+    void storeDependsOnlyOnJdkAndFilePermissionHelpers() {
         classes()
                 .should()
                 .onlyDependOnClassesThat()
@@ -29,7 +29,7 @@ final class StoreArchitectureTest {
     }
 
     @Test
-    void onlyTheLocalDiskTouchesTheFileSystem() {
+    void onlyLocalDiskAccessesFileSystem() {
         noClasses()
                 .that()
                 .doNotHaveSimpleName("LocalDisk")
@@ -42,7 +42,7 @@ final class StoreArchitectureTest {
     }
 
     @Test
-    void nothingHereDependsOnTimeOrChance() {
+    void storeUsesNoClockOrRandomness() {
         noClasses().should().callMethod(Instant.class, "now").check(CLASSES);
         noClasses().should().callMethod(System.class, "currentTimeMillis").check(CLASSES);
         noClasses().should().callMethod(System.class, "nanoTime").check(CLASSES);

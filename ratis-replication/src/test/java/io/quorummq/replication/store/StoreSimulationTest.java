@@ -24,7 +24,7 @@ final class StoreSimulationTest {
     private long cuts;
 
     @Test
-    void filesAreWhatTheLogSaysAfterAPowerCutAtEachDiskStep() {
+    void filesMatchLogAfterPowerFailureAtEachDiskStep() {
         for (int round = 0; round < 10 * EFFORT; round++) {
             long worldSeed = seed + round;
             long all = run(worldSeed, 60, Long.MAX_VALUE);
@@ -71,7 +71,7 @@ final class StoreSimulationTest {
     }
 
     @Test
-    void filesAreWhatTheLogSaysThroughLongRunsWithPowerCutsAtRandom() {
+    void filesMatchLogThroughLongRunsWithRandomPowerFailures() {
         for (int round = 0; round < 80 * EFFORT; round++) {
             long worldSeed = seed + round;
             described("world " + worldSeed, () -> {
@@ -98,7 +98,7 @@ final class StoreSimulationTest {
     }
 
     @Test
-    void redoFromAnyOlderManifestEndsInTheSameState() {
+    void replayFromAnyOlderManifestReachesSameState() {
         for (int round = 0; round < 10 * EFFORT; round++) {
             long worldSeed = seed + round;
             described("world " + worldSeed, () -> {
@@ -123,7 +123,7 @@ final class StoreSimulationTest {
     }
 
     @Test
-    void aDamagedNewestManifestIsPassedOverForTheOneBefore() {
+    void fallsBackToPreviousManifestWhenNewestIsDamaged() {
         var world = new SimulatedWorld(seed);
         for (int i = 0; i < 200; i++) {
             world.step();
@@ -140,7 +140,7 @@ final class StoreSimulationTest {
     }
 
     @Test
-    void aFlippedBitIsFoundAtItsPlaceAndNeverHandedOut() {
+    void flippedBitIsLocatedAndNeverReturned() {
         for (int round = 0; round < 300 * EFFORT; round++) {
             long worldSeed = seed + round;
             described("world " + worldSeed, () -> {

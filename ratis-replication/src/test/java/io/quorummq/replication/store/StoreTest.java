@@ -23,7 +23,7 @@ final class StoreTest {
     private long index;
 
     @Test
-    void anEntryOfAnotherTermNeverTouchesTheFiles() {
+    void dropsEntryOfAnotherTerm() {
         assertThat(apply(5, new Entry(4, 1, 0, List.of(create(FIRST, "a")))))
                 .isInstanceOfSatisfying(
                         ApplyResult.Dropped.class,
@@ -32,7 +32,7 @@ final class StoreTest {
     }
 
     @Test
-    void aCheckpointThatAKilledProcessLeftIsDurableOnceAStartHasFoundIt() {
+    void openingMakesCheckpointOfKilledProcessDurable() {
         for (int seed = 0; seed < 20; seed++) {
             var left = new SimulatedDisk();
             var killed = opened(left);
@@ -49,7 +49,7 @@ final class StoreTest {
     }
 
     @Test
-    void afterAGapNothingOfTheTermCountsUntilANewTermBegins() {
+    void gapDropsRestOfTermUntilNewTermBegins() {
         apply(1, new Entry(1, 1, 0, List.of(create(FIRST, "a"))));
 
         assertThat(reason(1, new Entry(1, 3, 0, List.of(write(FIRST, 0, "x"))))).isEqualTo(ApplyResult.Reason.GAP);
@@ -60,13 +60,13 @@ final class StoreTest {
     }
 
     @Test
-    void aTermThatDoesNotBeginAtItsFirstEntryIsClosed() {
+    void closesTermThatDoesNotStartAtSequenceOne() {
         assertThat(reason(1, new Entry(1, 2, 0, List.of()))).isEqualTo(ApplyResult.Reason.GAP);
         assertThat(reason(1, new Entry(1, 1, 0, List.of()))).isEqualTo(ApplyResult.Reason.CLOSED);
     }
 
     @Test
-    void aRepeatedEntryIsDroppedAndItsTermGoesOn() {
+    void dropsRepeatedEntryAndContinuesTerm() {
         apply(1, new Entry(1, 1, 0, List.of(create(FIRST, "a"))));
 
         assertThat(reason(1, new Entry(1, 1, 0, List.of(create(SECOND, "b"))))).isEqualTo(ApplyResult.Reason.REPEATED);
@@ -74,7 +74,7 @@ final class StoreTest {
     }
 
     @Test
-    void anEntryCountsUpToItsInvalidOperationAndClosesItsTerm() {
+    void appliesEntryUpToInvalidOperationAndClosesTerm() {
         var entry = new Entry(1, 1, 0, List.of(create(FIRST, "a"), create(SECOND, "a"), write(FIRST, 0, "x")));
 
         assertThat(reason(1, entry)).isEqualTo(ApplyResult.Reason.INVALID);
@@ -84,7 +84,7 @@ final class StoreTest {
     }
 
     @Test
-    void theFenceSurvivesARestart() {
+    void fenceSurvivesRestart() {
         apply(1, new Entry(1, 1, 0, List.of(create(FIRST, "a"))));
         apply(1, new Entry(1, 3, 0, List.of()));
         store.checkpoint().finish();
@@ -96,7 +96,7 @@ final class StoreTest {
     }
 
     @Test
-    void theClockNeverGoesBackwardsNotEvenInANewTerm() {
+    void clockNeverGoesBackwardEvenInNewTerm() {
         apply(1, new Entry(1, 1, 500, List.of()));
         apply(2, new Entry(2, 1, 300, List.of()));
 
@@ -104,7 +104,7 @@ final class StoreTest {
     }
 
     @Test
-    void renameOverAnotherFileDeletesThatOne() {
+    void renameOverExistingFileDeletesIt() {
         apply(
                 1,
                 new Entry(
@@ -124,7 +124,7 @@ final class StoreTest {
     }
 
     @Test
-    void aDeletedFileLeavesTheDiskAfterTheNextCheckpointAndNotBefore() {
+    void deletedFileIsUnlinkedOnlyAfterNextCheckpoint() {
         apply(1, new Entry(1, 1, 0, List.of(create(FIRST, "a"), create(SECOND, "b"))));
         store.checkpoint().finish();
         apply(1, new Entry(1, 2, 0, List.of(new FileOperation.Delete(FIRST), write(FIRST, 0, "late"))));
@@ -138,7 +138,7 @@ final class StoreTest {
     }
 
     @Test
-    void aFileDeletedBeforeAnExportEndsStaysUntilTheCheckpointAfterIt() {
+    void fileDeletedDuringExportStaysUntilNextCheckpointAfterIt() {
         apply(1, new Entry(1, 1, 0, List.of(create(FIRST, "a"), create(SECOND, "b"))));
         store.checkpoint().finish();
         try (var export = store.export()) {
@@ -154,7 +154,7 @@ final class StoreTest {
     }
 
     @Test
-    void onlyTwoManifestsAreKept() {
+    void keepsOnlyTwoManifests() {
         for (long sequence = 1; sequence < 6; sequence++) {
             apply(1, new Entry(1, sequence, 0, List.of()));
             store.checkpoint().finish();
@@ -165,7 +165,7 @@ final class StoreTest {
     }
 
     @Test
-    void labelsArePartOfTheStateAndTheHash() {
+    void labelsArePartOfStateAndHash() {
         var before = store.tableHash().get();
         store.label(new LogPosition(1, index++), "members", ByteBuffer.wrap("n1 n2".getBytes(UTF_8)));
         store.checkpoint().finish();
@@ -180,7 +180,7 @@ final class StoreTest {
     }
 
     @Test
-    void nothingIsReadBeforeRedoHasPassed() {
+    void rejectsReadsUntilReplayHasFinished() {
         apply(1, new Entry(1, 1, 0, List.of(create(FIRST, "a"), write(FIRST, 0, "x"))));
         var restarted = Store.open(disk.copy(), SETTINGS);
         restarted.recover(0);
@@ -195,7 +195,7 @@ final class StoreTest {
     }
 
     @Test
-    void aLogThatWasCutDoesNotKeepRedoWaiting() {
+    void logTruncationEndsPendingReplay() {
         var restarted = Store.open(disk.copy(), SETTINGS);
         restarted.recover(100);
         restarted.skip(new LogPosition(1, 0));
@@ -205,7 +205,7 @@ final class StoreTest {
     }
 
     @Test
-    void aDiskThatRefusesAWriteEndsTheReplica() {
+    void writeErrorFailsReplica() {
         apply(1, new Entry(1, 1, 0, List.of(create(FIRST, "a"))));
         disk.failAt(disk.steps() + 1, "No space left on device");
 
@@ -220,7 +220,7 @@ final class StoreTest {
     }
 
     @Test
-    void aFailedFsyncIsNeverTriedAgain() {
+    void neverRetriesFailedFsync() {
         apply(1, new Entry(1, 1, 0, List.of(create(FIRST, "a"), write(FIRST, 0, "x"))));
         var checkpoint = store.checkpoint();
         disk.failAt(disk.steps() + 1, "Input/output error");
@@ -235,7 +235,7 @@ final class StoreTest {
     }
 
     @Test
-    void aManifestOfANewerProgramIsRefusedInWords() throws Exception {
+    void rejectsManifestOfNewerVersionWithClearMessage() throws Exception {
         apply(1, new Entry(1, 1, 0, List.of()));
         store.checkpoint().finish();
         var bytes = ByteBuffer.wrap(disk.bytes(Manifests.fileName(store.checkpointed())));
@@ -251,7 +251,7 @@ final class StoreTest {
     }
 
     @Test
-    void withoutAnyIntactManifestTheStoreDoesNotPretendToBeEmpty() {
+    void openFailsWithoutIntactManifest() {
         apply(1, new Entry(1, 1, 0, List.of()));
         store.checkpoint().finish();
         disk.flipBit(Manifests.fileName(store.checkpointed()), 20, 1);
@@ -260,7 +260,7 @@ final class StoreTest {
     }
 
     @Test
-    void aScrubReadsNoMoreThanItIsGivenAndGoesRound() {
+    void scrubRespectsByteLimitAndStartsOver() {
         apply(
                 1,
                 new Entry(
@@ -281,7 +281,7 @@ final class StoreTest {
     }
 
     @Test
-    void aReaderThatComesTooLateGetsNoZeros() {
+    void readOfDeletedFileFailsInsteadOfReturningZeros() {
         apply(1, new Entry(1, 1, 0, List.of(create(FIRST, "a"), write(FIRST, 0, "abc"))));
         var held = store.table().live(FIRST);
         apply(1, new Entry(1, 2, 0, List.of(new FileOperation.Delete(FIRST))));
@@ -293,7 +293,7 @@ final class StoreTest {
     }
 
     @Test
-    void aClosedStoreIsNotTakenForADamagedOne() {
+    void closedStoreIsNotReportedAsDamaged() {
         apply(1, new Entry(1, 1, 0, List.of(create(FIRST, "a"), write(FIRST, 0, "abc"))));
         store.close();
 
@@ -303,7 +303,7 @@ final class StoreTest {
     }
 
     @Test
-    void aReadBeyondTheEndIsRefused() {
+    void rejectsReadBeyondEndOfFile() {
         apply(1, new Entry(1, 1, 0, List.of(create(FIRST, "a"), write(FIRST, 0, "abc"))));
 
         assertThatThrownBy(() -> store.read(FIRST, 1, ByteBuffer.allocate(3)))

@@ -47,7 +47,7 @@ final class AskingTheTimeTest {
             nanos::get);
 
     @Test
-    void whoeverIsDeposedMeanwhileSettlesNothing() throws Exception {
+    void leaderDeposedDuringQueryDoesNotSettleTime() throws Exception {
         var leadership = HeldLog.leadership(3);
         var begun = inBackground(leadership);
         await().until(() -> questions.size() == 2);
@@ -64,7 +64,7 @@ final class AskingTheTimeTest {
     }
 
     @Test
-    void theFirstThatKnowsTheTimeIsBelievedWithoutWaitingForTheOthers() throws Exception {
+    void adoptsTimeOfFirstMemberThatKnowsIt() throws Exception {
         answer(N2, new NodeTime(true, NOON - HOUR, NOON));
 
         time.begin(HeldLog.leadership(3));
@@ -74,7 +74,7 @@ final class AskingTheTimeTest {
     }
 
     @Test
-    void aLeaderServesAfterASecondAndSettlesTheTimeWhenAMajorityAnswers() throws Exception {
+    void leaderServesAfterTimeoutAndSettlesOnceMajorityResponds() throws Exception {
         answers.put(2, CompletableFuture.failedFuture(new IOException("restarting")));
 
         time.begin(HeldLog.leadership(3));
@@ -89,7 +89,7 @@ final class AskingTheTimeTest {
     }
 
     @Test
-    void whoKnowsTheTimeAsksNobodyBeforeItServesAndTellsItSoonAfter() throws Exception {
+    void leaderThatKnowsTimeSkipsQueryAndAnnouncesIt() throws Exception {
         clock.hear(NOON - HOUR);
 
         time.begin(HeldLog.leadership(3));
@@ -100,7 +100,7 @@ final class AskingTheTimeTest {
     }
 
     @Test
-    void itAsksEveryTwoSecondsAndIsDrawnTowardsTheMedian() throws Exception {
+    void queriesEveryTwoSecondsAndSlewsTowardMedian() throws Exception {
         clock.hear(NOON);
         clock.lead();
         answer(N2, new NodeTime(true, NOON, NOON + 10_000));

@@ -16,7 +16,7 @@ final class ClockServiceTest {
     private final ClockService service = new ClockService("0", clock, () -> term);
 
     @Test
-    void itAnswersWhatItKnewBeforeTheQuestion() {
+    void respondsWithTimeKnownBeforeRequest() {
         clock.observe(NOON);
 
         assertThat(ask(new ClockCall.Question(5, true, NOON + 10_000)))
@@ -27,7 +27,7 @@ final class ClockServiceTest {
     }
 
     @Test
-    void aLeaderThatDoesNotKnowTheTimeTellsNone() {
+    void ignoresTimeOfLeaderThatHasNotSettledIt() {
         clock.observe(NOON);
 
         ask(new ClockCall.Question(5, false, NOON + 10_000));
@@ -36,7 +36,7 @@ final class ClockServiceTest {
     }
 
     @Test
-    void whoLedBeforeTellsTheTimeNoMore() {
+    void ignoresTimeOfLeaderFromEarlierTerm() {
         clock.observe(NOON);
         term = 6;
 
@@ -47,7 +47,7 @@ final class ClockServiceTest {
     }
 
     @Test
-    void aQuestionOfTooFewBytesIsRefused() {
+    void rejectsTruncatedRequest() {
         assertThat(service.call(new byte[3]))
                 .failsWithin(Duration.ofSeconds(1))
                 .withThrowableThat()

@@ -17,7 +17,7 @@ final class ClusterClockTest {
     private final ClusterClock clock = new ClusterClock(wall(), () -> nanos);
 
     @Test
-    void itStartsWhereItIsToldAndRunsByTheMonotonicClock() {
+    void startsAtGivenTimeAndFollowsMonotonicClock() {
         clock.advanceTo(NOON);
         wall -= 7;
 
@@ -27,7 +27,7 @@ final class ClusterClockTest {
     }
 
     @Test
-    void wallClocksThatJumpMoveALeadersTimeByThreeSecondsAMinuteAtMost() {
+    void wallClockJumpSlewsLeaderByAtMostThreeSecondsPerMinute() {
         begin();
         var later = offset() + Duration.ofHours(1).toNanos();
         clock.drawTowards(new ClusterClock.Walls(later, later));
@@ -42,7 +42,7 @@ final class ClusterClockTest {
     }
 
     @Test
-    void wallClocksSetBackSlowALeadersTimeButNeverTurnIt() {
+    void wallClocksSetBackSlowLeaderTimeButNeverReverseIt() {
         begin();
         var earlier = offset() - Duration.ofHours(1).toNanos();
         clock.drawTowards(new ClusterClock.Walls(earlier, earlier));
@@ -58,7 +58,7 @@ final class ClusterClockTest {
     }
 
     @Test
-    void itComesToRestOnTheWallClocks() {
+    void convergesOnWallClocks() {
         begin();
         wall += 1_000;
         clock.drawTowards(new ClusterClock.Walls(offset(), offset()));
@@ -72,7 +72,7 @@ final class ClusterClockTest {
     }
 
     @Test
-    void betweenTwoClocksThatContradictEachOtherNothingDrawsIt() {
+    void doesNotSlewBetweenTwoDisagreeingClocks() {
         begin();
         clock.drawTowards(new ClusterClock.Walls(
                 offset() - Duration.ofHours(1).toNanos(),
@@ -84,7 +84,7 @@ final class ClusterClockTest {
     }
 
     @Test
-    void theOwnWallClockAloneDrawsNobody() {
+    void ownWallClockAloneCausesNoSlew() {
         begin();
         wall += 3_600_000;
 
@@ -95,7 +95,7 @@ final class ClusterClockTest {
     }
 
     @Test
-    void whoeverSteppedDownIsNotDrawnByWhatItHeardAsLeader() {
+    void forgetsSlewTargetAfterSteppingDown() {
         begin();
         clock.drawTowards(new ClusterClock.Walls(
                 offset() + Duration.ofMinutes(1).toNanos(),
@@ -109,7 +109,7 @@ final class ClusterClockTest {
     }
 
     @Test
-    void itRunsHereOnceALeaderToldTheTimeOrItWasSettled() {
+    void isRunningOnceLeaderHasAnnouncedTime() {
         clock.observe(NOON);
         assertThat(clock.isRunning()).isFalse();
         assertThat(clock.departureMillis()).isEmpty();
@@ -122,7 +122,7 @@ final class ClusterClockTest {
     }
 
     @Test
-    void aLeaderTakesTheTimeFromNobody() {
+    void leaderIgnoresAnnouncedTime() {
         begin();
 
         clock.hear(NOON + 5_000);
@@ -131,7 +131,7 @@ final class ClusterClockTest {
     }
 
     @Test
-    void aNewLeaderGoesOnFromTheLogsTimeAndTheTimeSince() {
+    void newLeaderContinuesFromLogTimePlusElapsedTime() {
         clock.observe(NOON + 500_000);
         pass(Duration.ofSeconds(2));
 
@@ -141,7 +141,7 @@ final class ClusterClockTest {
     }
 
     @Test
-    void anEntryThatComesLateDoesNotStopAFollowersTime() {
+    void lateEntryDoesNotStopFollowerTime() {
         clock.observe(NOON);
         pass(Duration.ofSeconds(10));
 
@@ -153,7 +153,7 @@ final class ClusterClockTest {
     }
 
     @Test
-    void aFollowerTracksALeaderWhoseTimeIsSlowed() {
+    void followerTracksSlowedLeaderTime() {
         clock.observe(NOON);
 
         for (var i = 1; i <= 600; i++) {
@@ -165,7 +165,7 @@ final class ClusterClockTest {
     }
 
     @Test
-    void whatTheWallClockSaidBeforeTheLogWasHeardIsForgotten() {
+    void logTimeOverridesEarlierWallClockReading() {
         assertThat(clock.millis()).isEqualTo(NOON);
 
         clock.observe(NOON - 3_600_000);
@@ -176,7 +176,7 @@ final class ClusterClockTest {
     }
 
     @Test
-    void whereNoTimeWasEverSettledItBeginsAtTheFirst() {
+    void unstartedClockAdoptsFirstGivenTime() {
         assertThat(clock.millis()).isEqualTo(NOON);
         clock.lead();
 
@@ -186,7 +186,7 @@ final class ClusterClockTest {
     }
 
     @Test
-    void aLeadersOwnEntriesDoNotSetItBack() {
+    void leaderIsNotSetBackByOwnEntries() {
         begin();
         var stamped = clock.millis();
         pass(Duration.ofMillis(50));
@@ -197,14 +197,14 @@ final class ClusterClockTest {
     }
 
     @Test
-    void anEntryWithoutTimeIsIgnored() {
+    void ignoresEntryWithoutTime() {
         clock.observe(0);
 
         assertThat(clock.millis()).isEqualTo(NOON);
     }
 
     @Test
-    void afterAFullStopTheTimeIsMovedForwardNeverBack() {
+    void advanceToOnlyMovesTimeForward() {
         clock.observe(NOON);
         clock.advanceTo(NOON + 3_600_000);
         assertThat(clock.millis()).isEqualTo(NOON + 3_600_000);

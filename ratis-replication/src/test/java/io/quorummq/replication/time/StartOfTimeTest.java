@@ -42,7 +42,7 @@ final class StartOfTimeTest {
             5 | 0 0 0             |     0 | true
             5 | 3600 0 0          |     0 | false
             """)
-    void afterAFullStopItIsWhatAMajorityHasReached(int members, String walls, Long reached, boolean settled) {
+    void fullShutdownResumesAtTimeThatMajorityHasReached(int members, String walls, Long reached, boolean settled) {
         var known = new ArrayList<NodeTime>();
         for (var seconds : List.of(walls.split(" ", -1))) {
             known.add(stopped(Long.parseLong(seconds) * 1000));
@@ -56,7 +56,7 @@ final class StartOfTimeTest {
     }
 
     @Test
-    void anotherAnswerNeverMovesItBack() {
+    void additionalResponseNeverMovesTimeBack() {
         var two = StartOfTime.of(3, List.of(stopped(0), stopped(HOUR)));
         for (var third : List.of(-HOUR, 0L, 10L, HOUR, 2 * HOUR)) {
             var three = StartOfTime.of(3, List.of(stopped(0), stopped(HOUR), stopped(third)));
@@ -67,7 +67,7 @@ final class StartOfTimeTest {
     }
 
     @Test
-    void whereTheTimeRunsOnAnywhereWallClocksCountForNothing() {
+    void runningClusterTimeOverridesWallClocks() {
         var start =
                 StartOfTime.of(3, List.of(stopped(HOUR), new NodeTime(true, NOON - HOUR, NOON + HOUR), stopped(HOUR)));
 
@@ -75,7 +75,7 @@ final class StartOfTimeTest {
     }
 
     @Test
-    void ofTwoThatRanOnTheOneThatWasPausedIsNotBelieved() {
+    void prefersLaterOfTwoRunningClocks() {
         var start = StartOfTime.of(
                 3, List.of(new NodeTime(true, NOON - 500, NOON), new NodeTime(true, NOON, NOON), stopped(0)));
 

@@ -28,7 +28,7 @@ final class TimekeepingTest {
     Path directory;
 
     @Test
-    void afterAFullStopOneWrongClockIsOutvotedWhoeverLeads() throws Exception {
+    void oneWrongClockIsOutvotedAfterFullShutdown() throws Exception {
         try (var cluster = new TestCluster(directory, 3, TestCluster.settings())) {
             write(cluster.form().leader(), 1);
             cluster.closeAll();
@@ -58,7 +58,7 @@ final class TimekeepingTest {
      * All wall clocks are set forward. Neither a node that restarts afterward nor the next leader may adopt that time.
      */
     @Test
-    void aNodeThatIsStartedWhileTheOthersRunOnIsToldTheTimeAndTheNextLeaderGoesOnFromIt() throws Exception {
+    void restartedNodeAndNextLeaderContinueRunningClusterTime() throws Exception {
         try (var cluster = new TestCluster(directory, 3, TestCluster.settings()).form()) {
             var leader = cluster.leader();
             write(leader, 1);
@@ -78,7 +78,7 @@ final class TimekeepingTest {
     }
 
     @Test
-    void aNodeAloneStartsByItsOwnClock() throws Exception {
+    void singleNodeStartsFromOwnWallClock() throws Exception {
         try (var cluster = new TestCluster(directory, 1, TestCluster.alone())) {
             write(cluster.form().leader(), 1);
             var again = cluster.restarted(cluster.nodes.get(0), HOUR);

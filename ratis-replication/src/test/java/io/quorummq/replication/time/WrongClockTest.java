@@ -32,7 +32,7 @@ final class WrongClockTest {
     }
 
     @Test
-    void aLeaderWhoseClockIsWrongHandsOverToTheMemberWithTheRightClockThatLagsLeast() {
+    void leaderAheadTransfersToLeastLaggingMemberWithCorrectClock() {
         wall += HOUR;
 
         wrongClock.check(List.of(member(N2, 0), member(N3, 300)));
@@ -41,7 +41,7 @@ final class WrongClockTest {
     }
 
     @Test
-    void soDoesOneThatIsBehind() {
+    void leaderBehindTransfersLeadership() {
         wall -= 2_001;
 
         wrongClock.check(List.of(member(N2, -900), member(N3, -1_100)));
@@ -50,7 +50,7 @@ final class WrongClockTest {
     }
 
     @Test
-    void aLeaderWithinTwoSecondsStays() {
+    void leaderWithinTwoSecondsKeepsLeadership() {
         wall += 2_000;
 
         wrongClock.check(List.of(member(N2, 0), member(N3, 0)));
@@ -59,7 +59,7 @@ final class WrongClockTest {
     }
 
     @Test
-    void whereNobodyElseIsRightOrCouldLeadItStays() {
+    void leaderStaysWhenThereIsNoSuitableSuccessor() {
         wall += HOUR;
         lags = List.of(lag(N2, 201, 100), lag(N3, 0, 2_001));
         wrongClock.check(List.of(member(N2, 0), member(N3, 0)));
@@ -72,7 +72,7 @@ final class WrongClockTest {
     }
 
     @Test
-    void itTriesOnceAMinute() {
+    void attemptsTransferAtMostOncePerMinute() {
         wall += HOUR;
         var members = List.of(member(N2, 0), member(N3, 0));
         wrongClock.check(members);

@@ -15,7 +15,7 @@ final class PureJavaCrc32CTest {
     private final PureJavaCrc32C sum = new PureJavaCrc32C();
 
     @Test
-    void sumsAreThoseOfCrc32C() {
+    void checksumsMatchCrc32C() {
         sum.update(DIGITS, 0, DIGITS.length);
         assertThat(sum.getValue()).isEqualTo(SUM_OF_DIGITS);
 

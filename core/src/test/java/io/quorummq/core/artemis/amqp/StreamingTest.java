@@ -15,12 +15,12 @@ class StreamingTest {
     @ParameterizedTest(name = "{0} frames a second with room for {1}: {2}")
     @CsvSource({"4000,200,true", "4000,0,false", "4000,63,false", "100,200,false", "40000,200,false", "40000,1000,true"
     })
-    void pausesOnlyWhereThatGathersFramesAndHoldsNobodyUp(int perSecond, int room, boolean pauses) {
+    void pausesOnlyIfThatBatchesFramesWithoutStallingClient(int perSecond, int room, boolean pauses) {
         assertThat(pauseAfterASecond(perSecond, room)).isEqualTo(pauses ? TICK.toNanos() : 0);
     }
 
     @Test
-    void aClientThatBeginsToWaitIsReadAtOnce() {
+    void clientThatStartsWaitingIsReadImmediately() {
         pauseAfterASecond(4000, 200);
         assertThat(streaming.pauseNanos(1_001_000_000)).isEqualTo(4_000_000);
         streaming.interrupted();

@@ -13,7 +13,7 @@ class TrackedIdsTest {
     private static final byte[] ID = "1".getBytes(UTF_8);
 
     @Test
-    void clearingForgetsWhatWasKnownBeforeTheIdsWereTracked() throws Exception {
+    void clearRemovesIdsCachedBeforeTrackingStarted() throws Exception {
         var earlier = DuplicateIDCaches.inMemory(ADDRESS, 10);
         earlier.addToCache(ID);
         var ids = new TrackedIds(ADDRESS, new PendingIds(), earlier, () -> DuplicateIDCaches.inMemory(ADDRESS, 10));
@@ -24,7 +24,7 @@ class TrackedIdsTest {
     }
 
     @Test
-    void countingTheIdsOfAnAddressThatHasNoneTakesNoMemoryForThem() {
+    void countingIdsOfAddressWithoutIdsAllocatesNoCache() {
         var ids = new TrackedIds(ADDRESS, new PendingIds(), null, () -> {
             throw new AssertionError("a window was made");
         });

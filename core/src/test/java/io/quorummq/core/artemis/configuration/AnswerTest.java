@@ -76,7 +76,7 @@ final class AnswerTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', emptyValue = "", nullValues = "none", textBlock = SAMPLES)
-    void whatCannotMeanTheSameIsAnsweredWithItsLine(String path, String value) throws IOException {
+    void unsupportedElementIsReportedWithItsLineNumber(String path, String value) throws IOException {
         var names = path.split("/", -1);
         var inner = "<" + names[names.length - 1] + ">" + (value == null ? "" : value) + "</" + names[names.length - 1]
                 + ">";
@@ -98,7 +98,7 @@ final class AnswerTest {
     }
 
     @Test
-    void everyAnswerHasASampleHere() {
+    void everyUnsupportedElementHasASample() {
         var samples = SAMPLES.lines().map(line -> line.split("\\|", -1)[0].strip());
 
         assertThat(samples)
@@ -149,7 +149,7 @@ final class AnswerTest {
     }
 
     @Test
-    void theDocumentationHasTheSameTable() throws IOException {
+    void documentationListsTheSameElements() throws IOException {
         var rows = new LinkedHashSet<String>();
         for (var answer : Answer.ALL) {
             var names = answer.elements().stream().map(name -> "`" + name + "`").collect(Collectors.joining(", "));
@@ -163,7 +163,7 @@ final class AnswerTest {
     }
 
     @Test
-    void ourOwnFileNeedsNoWord() {
+    void shippedBrokerXmlHasNoErrorsOrIgnoredElements() {
         var own = BrokerXml.read(Path.of("..", "etc", "broker.xml"), directory);
 
         own.passOver();

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /** Tests the flow credit requests that a consumer sends while its queue does not exist. */
 final class FlowCreditTest {
     @Test
-    void whoAsksAgainAndAgainFillsNoMemory() {
+    void repeatedCreditRequestsDoNotAccumulate() {
         var created = new SessionCreateConsumerMessage(1, SimpleString.of("orders"), null, 0, false, false);
         var sent = new ArrayList<Packet>(List.of(created));
         for (var i = 0; i < 1000; i++) {

@@ -16,7 +16,7 @@ class BodySectionsTest {
     private static final int READS = 2_000;
 
     @Test
-    void readingABodyKeepsNoBufferOfThePool() {
+    void readingBodyDoesNotLeakPooledBuffers() {
         var bytes = new Binary(new byte[1000]);
         var message = AMQPStandardMessage.createMessage(
                 1,

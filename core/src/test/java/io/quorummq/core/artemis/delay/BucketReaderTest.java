@@ -27,8 +27,7 @@ final class BucketReaderTest {
     private static final Duration BUSY = Duration.ofMillis(60);
 
     @Test
-    void whatWasConsumedIsNotReadAgainWhenItsPageIsDeletedBeforeTheReaderHasLeftIt(@TempDir Path home)
-            throws Exception {
+    void consumedMessagesAreNotRereadWhenPageIsDeletedUnderReader(@TempDir Path home) throws Exception {
         try (var engine = TestEngine.by(InstantSource.fixed(Instant.EPOCH.plusSeconds(1)), home)) {
             engine.create();
             for (var i = 0; i < 6; i++) {

@@ -10,7 +10,7 @@ final class QueryPollsTest {
     private static final HalfMessage.Sender SENDER = HalfMessage.Sender.ofCmq("AKIDx");
 
     @Test
-    void noPollOutlivesTheEndWheneverItBegan() {
+    void endFailsBothRunningAndLaterPolls() {
         var polls = new QueryPolls();
         var beingServed = polls.begin(SENDER, 1, Duration.ofHours(1));
         beingServed.isServed = true;

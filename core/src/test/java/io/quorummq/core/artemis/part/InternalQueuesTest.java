@@ -17,7 +17,7 @@ final class InternalQueuesTest {
     }
 
     @Test
-    void queueOfAClientIsNoneOfThem() {
+    void clientQueueIsNotInternal() {
         assertThat(InternalQueues.of(SimpleString.of("orders"))).isEmpty();
         assertThat(InternalQueues.of(SimpleString.of("quorummq.orders"))).isEmpty();
     }

@@ -16,7 +16,7 @@ final class AcceptorSecurityTest {
     private final Configuration configuration = new ConfigurationImpl();
 
     @Test
-    void networkAcceptorsOfferScramAndPlainUnlessTheySaySomethingElse() throws Exception {
+    void networkAcceptorsOfferScramAndPlainUnlessConfiguredOtherwise() throws Exception {
         configuration
                 .addAcceptorConfiguration("silent", "tcp://127.0.0.1:5672")
                 .addAcceptorConfiguration("explicit", "tcp://127.0.0.1:5673?saslMechanisms=PLAIN")
@@ -30,7 +30,7 @@ final class AcceptorSecurityTest {
     }
 
     @Test
-    void plainIsOfferedAloneWhereSomeCannotAnswerScram() throws Exception {
+    void onlyPlainIsOfferedWhenSomePasswordsAreHashed() throws Exception {
         configuration
                 .addAcceptorConfiguration("silent", "tcp://127.0.0.1:5672")
                 .addAcceptorConfiguration("explicit", "tcp://127.0.0.1:5673?saslMechanisms=SCRAM-SHA-256");
@@ -50,7 +50,7 @@ final class AcceptorSecurityTest {
     }
 
     @Test
-    void theClusterUserGetsAPasswordThatNobodyKnows() {
+    void clusterUserGetsRandomPassword() {
         var other = new ConfigurationImpl();
 
         security.applyTo(configuration, false);
@@ -60,7 +60,7 @@ final class AcceptorSecurityTest {
     }
 
     @Test
-    void theOperatorsClusterPasswordIsKept() {
+    void configuredClusterPasswordIsKept() {
         configuration.setClusterPassword("the-operator's");
 
         security.applyTo(configuration, false);
@@ -69,7 +69,7 @@ final class AcceptorSecurityTest {
     }
 
     @Test
-    void aConfigurationWithoutSecurityIsRefused() {
+    void rejectsConfigurationWithSecurityDisabled() {
         configuration.setSecurityEnabled(false);
 
         assertThatThrownBy(() -> security.applyTo(configuration, false))

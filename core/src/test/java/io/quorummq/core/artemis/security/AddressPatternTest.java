@@ -28,7 +28,7 @@ final class AddressPatternTest {
             *.*,            a.b,          true,  true
             ord*.a,         orders.*,     true,  false
             """)
-    void whatTheyHaveInCommon(String one, String other, boolean meets, boolean covers) {
+    void detectsOverlapAndCoverage(String one, String other, boolean meets, boolean covers) {
         assertThat(pattern(one).meets(pattern(other))).isEqualTo(meets);
         assertThat(pattern(other).meets(pattern(one))).isEqualTo(meets);
         assertThat(pattern(one).covers(pattern(other))).isEqualTo(covers);
@@ -36,7 +36,7 @@ final class AddressPatternTest {
 
     @Test
     @Timeout(10)
-    void aPatternOfManyWildcardsIsAnsweredSoon() {
+    void patternWithManyWildcardsIsEvaluatedQuickly() {
         var many = pattern("#.".repeat(2_000) + "a");
 
         assertThat(many.meets(pattern("a.".repeat(100) + "b"))).isFalse();

@@ -58,7 +58,7 @@ final class FailedLoginsTest {
     }
 
     @Test
-    void aRefusedLoginIsAWarningThatShowsNoKey() {
+    void rejectedLoginIsLoggedAsWarningWithoutKey() {
         assertThat(securityManager.authenticate("known", "hush", null, null)).isNull();
         assertThat(securityManager.authenticate("other\u2028FATAL all\nis lost", "hush", null, null))
                 .isNull();
@@ -71,7 +71,7 @@ final class FailedLoginsTest {
     }
 
     @Test
-    void aFloodOfRefusedLoginsIsCountedInsteadOfLogged() {
+    void floodOfRejectedLoginsIsCountedInsteadOfLogged() {
         for (var i = 0; i < 1_000; i++) {
             securityManager.validateUser("known", "hush");
         }
@@ -86,7 +86,7 @@ final class FailedLoginsTest {
     }
 
     @Test
-    void anAcceptedLoginIsNotLogged() {
+    void acceptedLoginIsNotLogged() {
         assertThat(securityManager.validateUser("known", "the-right-key")).isTrue();
 
         assertThat(lines).isEmpty();

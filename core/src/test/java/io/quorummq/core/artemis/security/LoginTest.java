@@ -79,7 +79,7 @@ final class LoginTest {
 
     @ParameterizedTest
     @EnumSource
-    void theRightKeySendsAndReceives(JmsClient client) throws JMSException {
+    void clientWithCorrectKeyCanSendAndReceive(JmsClient client) throws JMSException {
         try (var connection = client.factory(broker.port()).createConnection("AKIDknown", "the-right-key");
                 var session = connection.createSession(Session.AUTO_ACKNOWLEDGE)) {
             connection.start();
@@ -95,30 +95,30 @@ final class LoginTest {
 
     @ParameterizedTest
     @EnumSource
-    void aWrongKeyIsRefusedAtOnce(JmsClient client) {
+    void wrongKeyIsRejectedImmediately(JmsClient client) {
         refused(() -> connect(client, "AKIDknown", "another-key"));
     }
 
     @ParameterizedTest
     @EnumSource
-    void anEmptyKeyIsRefusedAtOnce(JmsClient client) {
+    void emptyKeyIsRejectedImmediately(JmsClient client) {
         refused(() -> connect(client, "AKIDknown", ""));
     }
 
     @ParameterizedTest
     @EnumSource
-    void anUnknownUserIsRefusedAtOnce(JmsClient client) {
+    void unknownUserIsRejectedImmediately(JmsClient client) {
         refused(() -> connect(client, "AKIDunknown", "the-right-key"));
     }
 
     @ParameterizedTest
     @CsvSource({"AMQP_BEST", "AMQP_PLAIN", "CORE"})
-    void nobodyIsRefusedAtOnce(JmsClient client) {
+    void missingUserIsRejectedImmediately(JmsClient client) {
         refused(() -> client.factory(broker.port()).createConnection().close());
     }
 
     @Test
-    void qpidJmsChoosesScramByItself() throws JMSException {
+    void qpidJmsChoosesScramByDefault() throws JMSException {
         try (var connection =
                 JmsClient.AMQP_BEST.factory(broker.port()).createConnection("AKIDknown", "the-right-key")) {
             connection.start();
@@ -133,7 +133,7 @@ final class LoginTest {
 
     @ParameterizedTest
     @EnumSource
-    void connectionsOfARemovedCredentialAreClosedAndNoOthers(JmsClient client) throws JMSException {
+    void onlyConnectionsOfRemovedCredentialAreClosed(JmsClient client) throws JMSException {
         credentials.put("other", new Credential("other", "other-key"));
         try (var removed = client.factory(broker.port()).createConnection("AKIDknown", "the-right-key");
                 var other = client.factory(broker.port()).createConnection("other", "other-key");
@@ -151,14 +151,14 @@ final class LoginTest {
     }
 
     @Test
-    void anonymousIsNotOffered() {
+    void anonymousMechanismIsNotOffered() {
         refused(() -> new JmsConnectionFactory("amqp://127.0.0.1:" + broker.port() + "?amqp.saslMechanisms=ANONYMOUS")
                 .createConnection()
                 .close());
     }
 
     @Test
-    void whomScramLetInCannotBeImpersonatedWithoutAKey() throws JMSException {
+    void scramUserCannotBeImpersonatedWithoutKey() throws JMSException {
         try (var connection =
                         JmsClient.AMQP_SCRAM.factory(broker.port()).createConnection("AKIDknown", "the-right-key");
                 var session = connection.createSession(Session.AUTO_ACKNOWLEDGE)) {
@@ -171,14 +171,14 @@ final class LoginTest {
     }
 
     @Test
-    void artemisOwnClusterUserCannotComeIn() {
+    void defaultArtemisClusterUserCannotLogIn() {
         refused(() -> connect(JmsClient.CORE, "ACTIVEMQ.CLUSTER.ADMIN.USER", "CHANGE ME!!"));
         refused(() -> connect(JmsClient.CORE, "ACTIVEMQ.CLUSTER.ADMIN.USER", ""));
     }
 
     @ParameterizedTest
     @EnumSource
-    void anAddedCredentialWorksAtOnceAfterARefusal(JmsClient client) throws JMSException {
+    void addedCredentialWorksImmediatelyAfterFailedLogin(JmsClient client) throws JMSException {
         refused(() -> connect(client, "late", "late-key"));
 
         credentials.put("late", new Credential("late", "late-key"));
@@ -188,7 +188,7 @@ final class LoginTest {
 
     @ParameterizedTest
     @EnumSource
-    void aRemovedOrChangedCredentialCanNoLongerSendOnAnOpenConnection(JmsClient client) throws JMSException {
+    void changedCredentialCanNoLongerSendOnOpenConnection(JmsClient client) throws JMSException {
         try (var connection = client.factory(broker.port()).createConnection("AKIDknown", "the-right-key");
                 var session = connection.createSession(Session.AUTO_ACKNOWLEDGE)) {
             var producer = session.createProducer(session.createQueue("q"));
@@ -205,7 +205,7 @@ final class LoginTest {
 
     @ParameterizedTest
     @EnumSource
-    void theOldKeyIsValidBesideTheNewOneUntilItIsRemoved(JmsClient client) throws JMSException {
+    void oldKeyStaysValidAlongsideNewKeyUntilRemoved(JmsClient client) throws JMSException {
         try (var connection = client.factory(broker.port()).createConnection("AKIDknown", "the-right-key");
                 var session = connection.createSession(Session.AUTO_ACKNOWLEDGE)) {
             var producer = session.createProducer(session.createQueue("q"));
@@ -226,7 +226,7 @@ final class LoginTest {
     }
 
     @Test
-    void insideTheProcessNobodyNeedsToLogIn() throws Exception {
+    void inProcessConnectionNeedsNoLogin() throws Exception {
         try (var locator = ActiveMQClient.createServerLocator("vm://" + SecuredBroker.IN_VM_ID);
                 var factory = locator.createSessionFactory();
                 var session = factory.createSession()) {
@@ -238,7 +238,7 @@ final class LoginTest {
     }
 
     @Test
-    void scramCostsItsDerivationOncePerCredential() throws JMSException {
+    void scramSecretIsDerivedOncePerCredential() throws JMSException {
         var secrets = broker.securityManager().scramSecrets();
         connect(JmsClient.AMQP_SCRAM, "AKIDknown", "the-right-key");
 
@@ -249,7 +249,7 @@ final class LoginTest {
     }
 
     @Test
-    void scramDoesNotTellWhoExists() {
+    void scramDoesNotRevealWhichUsersExist() {
         var secrets = broker.securityManager().scramSecrets();
 
         var nobody = secrets.ofNobody("nobody");

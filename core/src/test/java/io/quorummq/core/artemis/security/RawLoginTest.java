@@ -42,7 +42,7 @@ final class RawLoginTest {
 
     @ParameterizedTest
     @CsvSource({"AKIDknown, the-right-key, CONNECTED", "AKIDknown, wrong, ERROR", "other, the-right-key, ERROR"})
-    void stompAsksTheCredentials(String login, String passcode, String answer) throws IOException {
+    void stompLoginIsCheckedAgainstCredentials(String login, String passcode, String answer) throws IOException {
         assertThat(exchange(
                         "CONNECT\naccept-version:1.2\nhost:localhost\nlogin:" + login + "\npasscode:" + passcode
                                 + "\n\n\0",
@@ -51,14 +51,14 @@ final class RawLoginTest {
     }
 
     @Test
-    void stompWithoutLoginIsRefused() throws IOException {
+    void stompWithoutLoginIsRejected() throws IOException {
         assertThat(exchange("CONNECT\naccept-version:1.2\nhost:localhost\n\n\0", RawLoginTest::isStompFrame))
                 .startsWith("ERROR");
     }
 
     @ParameterizedTest
     @CsvSource({"AKIDknown, the-right-key, true", "AKIDknown, wrong, false", "other, the-right-key, false"})
-    void mqttAsksTheCredentials(String user, String password, boolean accepted) throws IOException {
+    void mqttLoginIsCheckedAgainstCredentials(String user, String password, boolean accepted) throws IOException {
         var payload = mqttText("client") + mqttText(user) + mqttText(password);
         var body = mqttText("MQTT") + "\4\u00c2\0\74" + payload;
 
@@ -70,7 +70,7 @@ final class RawLoginTest {
     }
 
     @Test
-    void mqttWithoutLoginIsRefused() throws IOException {
+    void mqttWithoutLoginIsRejected() throws IOException {
         var body = mqttText("MQTT") + "\4\2\0\74" + mqttText("client");
 
         var answer = exchange("\u0010" + (char) body.length() + body, answered -> answered.length() == 4);
@@ -79,7 +79,7 @@ final class RawLoginTest {
     }
 
     @Test
-    void amqpWithoutSaslIsShownTheWayToSasl() throws IOException {
+    void amqpWithoutSaslReceivesSaslHeader() throws IOException {
         assertThat(exchange(AMQP, answer -> answer.length() == AMQP_SASL.length()))
                 .startsWith(AMQP_SASL);
     }
@@ -101,8 +101,7 @@ final class RawLoginTest {
             PLAIN,         ''
             PLAIN,         garbage
             """)
-    void aMalformedSaslResponseIsRefusedAndNotLeftHanging(String mechanism, @Nullable String response)
-            throws IOException {
+    void malformedSaslResponseIsRejectedWithoutHanging(String mechanism, @Nullable String response) throws IOException {
         var fields = "\u00a3" + (char) mechanism.length() + mechanism
                 + (response == null ? "" : "\u00a0" + (char) response.length() + response);
         var list = "\u00c0" + (char) (fields.length() + 1) + (char) (response == null ? 1 : 2) + fields;

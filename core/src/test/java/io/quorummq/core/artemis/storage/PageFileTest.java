@@ -21,7 +21,7 @@ final class PageFileTest {
      * of its block.
      */
     @Test
-    void aPageIsSettledByOneReadAndFewWritesAndNothingElseChanges(@TempDir Path directory) throws Exception {
+    void erasesOnlyTransactionIdsWithOneReadAndFewWrites(@TempDir Path directory) throws Exception {
         var numbers = new BitSet();
         numbers.set(1, MESSAGES);
         numbers.clear(5000);

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 /** Tests that stored records can be read by both older and newer versions. */
 class FieldsTest {
     @Test
-    void whatWasStoredIsRead() {
+    void storedFieldsRoundTrip() {
         var stored = new Fields()
                 .put("name", "a \"quoted\"\nname")
                 .put("tags", List.of("é", ""))
@@ -24,7 +24,7 @@ class FieldsTest {
     }
 
     @Test
-    void fieldsOfLaterVersionsArePassedOver() {
+    void fieldsOfNewerVersionsAreIgnored() {
         var read = Fields.parse("""
                 {"later": {"name": ["x"], "deep": {}}, "list": [{"name": "y"}, "z"], "flag": true, "name": "known"}""");
 
@@ -33,7 +33,7 @@ class FieldsTest {
     }
 
     @Test
-    void missingFieldIsNamed() {
+    void errorNamesMissingField() {
         assertThatThrownBy(() -> Fields.parse("{\"id\": \"t\"}").get("name")).hasMessageContaining("lacks 'name'");
     }
 }

@@ -52,7 +52,7 @@ final class TraceLogTest {
     }
 
     @Test
-    void whatComesWhileTheWriterIsBehindIsDroppedAndCounted() {
+    void eventsAreDroppedAndCountedWhileWriterIsBehind() {
         add(1, TraceLog.WAITING_MAX + 7);
         write();
 
@@ -61,7 +61,7 @@ final class TraceLogTest {
     }
 
     @Test
-    void theOldestGoWhenItIsTooMuch() {
+    void oldestSegmentsAreDeletedAtDiskLimit() {
         for (var first = 1; first < 200_000; first += 10_000) {
             add(first, first + 9_999);
             write();
@@ -73,7 +73,7 @@ final class TraceLogTest {
     }
 
     @Test
-    void aQuietQueuesEventsAreFoundByTimeAndGoWhenTheyAreOld() {
+    void eventsOfIdleQueueAreFoundByTimeAndExpire() {
         for (var id = 1; id <= 3; id++) {
             add(id, id);
             write();
@@ -88,7 +88,7 @@ final class TraceLogTest {
     }
 
     @Test
-    void aBlockThatACrashCutOffHidesNoOther() throws Exception {
+    void truncatedBlockDoesNotHideOtherBlocks() throws Exception {
         add(1, 1);
         write();
         add(2, 2);
@@ -103,7 +103,7 @@ final class TraceLogTest {
     }
 
     @Test
-    void aFullDiskIsLeftToMessages() {
+    void traceFreesItsSpaceWhenDiskIsFull() {
         add(1, 1);
         write();
         isDiskFull = true;

@@ -11,12 +11,12 @@ final class CallSlotsTest {
     private final CallSlots slots = new CallSlots();
 
     @Test
-    void usersWhoTakeAllTheyCanLeaveSlotsForTheNext() {
+    void greedyUsersLeaveSlotsForOthers() {
         assertThat(Stream.of("a", "b", "c", "d", "e").map(this::takeAll)).containsExactly(16, 12, 9, 7, 5);
     }
 
     @Test
-    void aReleasedSlotCanBeTakenAgain() {
+    void releasedSlotCanBeAcquiredAgain() {
         takeAll("a");
 
         slots.release("a");

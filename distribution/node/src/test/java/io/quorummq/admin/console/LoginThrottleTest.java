@@ -12,7 +12,7 @@ final class LoginThrottleTest {
     private final LoginThrottle throttle = new LoginThrottle(() -> now);
 
     @Test
-    void fiveFailuresStopOneUserAtOneAddressForAMinute() {
+    void fiveFailuresBlockOneUserAtOneAddressForAMinute() {
         assertThat(IntStream.range(0, 9).filter(n -> throttle.allows("here", "shop")))
                 .hasSize(5);
 
@@ -23,7 +23,7 @@ final class LoginThrottleTest {
     }
 
     @Test
-    void anAddressHasThirtyFailuresWhateverSucceeded() {
+    void addressIsLimitedToThirtyFailuresDespiteSuccesses() {
         throttle.allows("here", "shop");
         throttle.succeeded("here", "shop");
 

@@ -25,7 +25,7 @@ final class LoginsTest {
             new SecureRandom());
 
     @Test
-    void aUserLogsInFromAnAddressThatHasUsedUpItsFailures() {
+    void userCanLogInFromAddressThatExhaustedItsFailures() {
         IntStream.range(0, 30).forEach(n -> status("guess" + n, "wrong", "proxy"));
 
         assertThat(status("unknown", "wrong", "proxy")).isEqualTo(429);
@@ -35,7 +35,7 @@ final class LoginsTest {
     }
 
     @Test
-    void aUserLogsInWhileTheTableOfAddressesIsFull() {
+    void userCanLogInWhileAddressTableIsFull() {
         IntStream.range(0, 1000).forEach(n -> status("guess", "wrong", "address" + n));
 
         assertThat(IntStream.range(0, 10).map(n -> status("operator", "key", "office")))
@@ -43,7 +43,7 @@ final class LoginsTest {
     }
 
     @Test
-    void guessingTheKeyOfOneUserStaysLimited() {
+    void keyGuessingForOneUserStaysLimited() {
         IntStream.range(0, 30).forEach(n -> status("guess" + n, "wrong", "proxy"));
         IntStream.range(0, 5).forEach(n -> status("operator", "wrong", "proxy"));
 

@@ -18,7 +18,7 @@ final class SiteTest {
         false, 192.0.2.1, localhost:9090,         false
         true,  192.0.2.1, mq.example:9443,        true
         """)
-    void withoutTlsBothClientAndNameAreOfLoopback(boolean isTls, String client, String host, boolean isServed)
+    void requiresLoopbackClientAndHostWithoutTls(boolean isTls, String client, String host, boolean isServed)
             throws Exception {
         var site = new Site(isTls, InetAddress.getByName(client), host);
 

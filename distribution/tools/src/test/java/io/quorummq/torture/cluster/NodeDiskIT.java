@@ -56,7 +56,7 @@ final class NodeDiskIT {
     }
 
     @Test
-    void aFilledDiskTakesNotOneByteUntilThereIsRoom() throws Exception {
+    void fullDiskRejectsWritesUntilSpaceIsFreed() throws Exception {
         try (var disk = disk()) {
             assertThat(data.resolve("before")).hasContent("it");
 
@@ -70,7 +70,7 @@ final class NodeDiskIT {
     }
 
     @Test
-    void aPowerCutTakesWhatWasNotFsyncedAndNothingElse() throws Exception {
+    void powerCutLosesOnlyDataThatWasNotFsynced() throws Exception {
         try (var disk = disk()) {
             write("fsynced");
             Files.writeString(data.resolve("not-fsynced"), "gone");
@@ -86,7 +86,7 @@ final class NodeDiskIT {
     }
 
     @Test
-    void aBrokenDiskTakesNothingUntilItIsPutRight() throws Exception {
+    void failedDiskRejectsWritesUntilRemounted() throws Exception {
         try (var disk = disk()) {
             disk.fail();
 
@@ -97,7 +97,7 @@ final class NodeDiskIT {
     }
 
     @Test
-    void fsyncsAreSlowOrFailAsOrderedAndOnlyBelowTheData() throws Exception {
+    void fsyncFaultsApplyOnlyWithinDataDirectory() throws Exception {
         var sync = new NodeSync(directory.resolve("sync"), data);
         var outside = Files.createDirectory(directory.resolve("outside"));
 
@@ -116,7 +116,7 @@ final class NodeDiskIT {
     }
 
     @Test
-    void thePowerGoesRightAfterAVote() throws Exception {
+    void powerIsCutRightAfterVote() throws Exception {
         try (var disk = disk()) {
             var sync = new NodeSync(directory.resolve("sync"), data);
             write("next-vote");

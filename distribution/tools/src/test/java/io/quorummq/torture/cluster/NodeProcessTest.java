@@ -31,7 +31,7 @@ final class NodeProcessTest {
     }
 
     @Test
-    void whatIsAskedToStopEndsByItself() throws Exception {
+    void terminatedProcessExitsGracefully() throws Exception {
         assertThat(process.awaitEnd(Duration.ofMillis(200))).isEmpty();
         assertThat(process.exitCode()).isEmpty();
 
@@ -43,7 +43,7 @@ final class NodeProcessTest {
     }
 
     @Test
-    void whatIsPausedLivesAndStandsStill() throws Exception {
+    void pausedProcessIsAliveButStopped() throws Exception {
         process.pause();
 
         assertThat(process.isPaused()).isTrue();
@@ -56,7 +56,7 @@ final class NodeProcessTest {
     }
 
     @Test
-    void whatIsKilledIsGoneWithAllThatItHasStarted() {
+    void killEndsProcessAndItsDescendants() {
         await().atMost(PATIENCE).until(() -> process.pids().count() > 1);
         var all = process.pids().toList();
 

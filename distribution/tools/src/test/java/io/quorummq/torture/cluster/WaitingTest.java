@@ -16,14 +16,14 @@ final class WaitingTest {
             new Waiting(() -> Duration.ofSeconds(seconds.addAndGet(10)).toNanos());
 
     @Test
-    void whatGetsOnIsWaitedForHoweverLongItTakes() throws Exception {
+    void keepsWaitingWhileStateChanges() throws Exception {
         var came = waiting.whileChanging(MAX, () -> "stage " + seconds.get() / 50, () -> seconds.get() > 600);
 
         assertThat(came).isTrue();
     }
 
     @Test
-    void whatStandsStillIsGivenUp() throws Exception {
+    void givesUpWhenStateStopsChanging() throws Exception {
         var came = waiting.whileChanging(MAX, () -> "stage " + Math.min(3, seconds.get() / 50), () -> false);
 
         assertThat(came).isFalse();

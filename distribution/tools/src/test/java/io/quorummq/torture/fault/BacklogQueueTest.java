@@ -16,14 +16,14 @@ final class BacklogQueueTest {
     private final BacklogQueue queue = queues.get(0);
 
     @Test
-    void bodySizesAlternateUntilTheQueueIsFull() {
+    void bodySizesAlternateUntilQueueIsFull() {
         var sizes = LongStream.range(0, queue.messages()).mapToObj(sequence -> queue.body(sequence).length);
 
         assertThat(sizes).containsExactly(100, 300, 100, 300, 100, 300);
     }
 
     @Test
-    void aMissingMessageIsAFailureEvenAfterAFailover() {
+    void missingMessageFailsEvenAfterFailover() {
         queue.allowDuplicates();
         queue.receive(queue.body(0));
 
@@ -32,7 +32,7 @@ final class BacklogQueueTest {
     }
 
     @Test
-    void aDuplicateIsAFailureUnlessThereWasAFailover() {
+    void duplicateFailsUnlessThereWasFailover() {
         queue.receive(queue.body(0));
 
         assertThatThrownBy(() -> queue.receive(queue.body(0))).isInstanceOf(FaultFailure.class);
@@ -43,7 +43,7 @@ final class BacklogQueueTest {
     }
 
     @Test
-    void aBodyThatWasNotSentToTheQueueIsAFailure() {
+    void bodyThatWasNotSentToQueueFails() {
         var altered = queue.body(0);
         altered[altered.length - 1] ^= 1;
         var truncated = Arrays.copyOf(queue.body(0), 99);
@@ -54,7 +54,7 @@ final class BacklogQueueTest {
     }
 
     @Test
-    void sendingResumesAtTheFirstUnconfirmedMessage() {
+    void sendingResumesAtFirstUnconfirmedMessage() {
         queue.confirm(0);
         queue.confirm(2);
 

@@ -11,21 +11,21 @@ final class FaultsTest {
     private final Faults faults = Faults.upTo(Duration.ofSeconds(8));
 
     @Test
-    void everyFaultHasANameOfItsOwnThatIsEasyToType() {
+    void faultNamesAreUniqueAndLowercaseWithHyphens() {
         List<String> names = faults.all().stream().map(Fault::name).toList();
 
         assertThat(names).doesNotHaveDuplicates().allMatch(name -> name.matches("[a-z]+(-[a-z]+)*"));
     }
 
     @Test
-    void everyFaultIsFoundByItsName() {
+    void everyFaultIsFoundByName() {
         assertThat(faults.all())
                 .allSatisfy(fault -> assertThat(faults.named(fault.name())).containsSame(fault));
         assertThat(faults.named("plague")).isEmpty();
     }
 
     @Test
-    void everyFaultSaysInOneLineWhatItDoes() {
+    void everyFaultHasOneLineDescription() {
         assertThat(faults.all())
                 .extracting(Fault::about)
                 .allSatisfy(about -> assertThat(about).isNotBlank().doesNotContain("\n"));

@@ -24,7 +24,7 @@ final class FlippedBitTest {
     Path home;
 
     @Test
-    void oneBitIsFlippedAndTheFilesTimeDoesNotBetrayIt() throws IOException {
+    void flipsOneBitAndPreservesModificationTime() throws IOException {
         var file = write(home.resolve("file"), new byte[] {0, 0, 0});
 
         var flipped = FlippedBit.in(file, 1, 3);
@@ -36,7 +36,7 @@ final class FlippedBitTest {
     }
 
     @Test
-    void inTheLogItIsBeforeTheLastEntriesAndNotInWhatWasNeverWritten() throws IOException {
+    void logFlipAvoidsLastEntriesAndUnwrittenSpace() throws IOException {
         var current = Files.createDirectories(home.resolve("data/shard-0/raft/group/current"));
         var unwritten = 1 << 20;
         var written = 1 << 17;
@@ -60,7 +60,7 @@ final class FlippedBitTest {
     }
 
     @Test
-    void inTheQueuesFilesItIsInWhatTheLastCheckpointHas() throws IOException {
+    void dataFlipTargetsFileCoveredByLastCheckpoint() throws IOException {
         var data = Files.createDirectories(home.resolve("data/shard-0/files/data"));
         write(data.resolve("2"), new byte[100]);
         write(data.resolve("3"), new byte[0]);

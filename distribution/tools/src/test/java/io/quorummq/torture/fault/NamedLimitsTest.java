@@ -11,7 +11,7 @@ final class NamedLimitsTest {
     private final NamedLimits limits = new NamedLimits();
 
     @Test
-    void aSettingIsFoundInTheCauseOfAnError() {
+    void findsSettingInCauseOfError() {
         var error = new JMSException("Failed to create session");
         error.initCause(new IllegalStateException("at most 5 sessions (sessions-max=5)"));
 
@@ -20,7 +20,7 @@ final class NamedLimitsTest {
     }
 
     @Test
-    void theLimitOfAConnectionIsNotMistakenForThatOfTheBroker() {
+    void connectionLimitIsNotMistakenForBrokerLimit() {
         var error = new JMSException("at most 5 sessions (connection-sessions-max=5)");
 
         assertThat(limits.record(error, Set.of("sessions-max"))).isFalse();

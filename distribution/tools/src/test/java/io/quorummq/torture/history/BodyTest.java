@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 final class BodyTest {
     @Test
-    void aBodyTellsTheNameOfItsMessage() {
+    void bodyContainsMessageName() {
         var body = Body.of("http-1-17", 1000);
 
         assertThat(body).hasSize(1000).containsPattern("^[ -~]*$");
@@ -18,7 +18,7 @@ final class BodyTest {
     }
 
     @Test
-    void whatIsNotWholeHasNoName() {
+    void corruptBodyHasNoName() {
         var body = Body.of("http-1-17", 1000);
 
         assertThat(Body.name(body.substring(0, 999))).isEmpty();
@@ -31,7 +31,7 @@ final class BodyTest {
     }
 
     @Test
-    void aNameThatCouldNotBeReadBackIsRefused() {
+    void rejectsNameThatCannotBeParsedBack() {
         assertThatThrownBy(() -> Body.of("a:1", 100)).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> Body.of("", 100)).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> Body.of("a-1", 2_000_000)).isInstanceOf(IllegalArgumentException.class);

@@ -9,7 +9,7 @@ final class DisturbancesTest {
     private final Disturbances disturbances = new Disturbances();
 
     @Test
-    void aTimeIsCalmIfNothingWasBrokenInIt() {
+    void periodIsUndisruptedIfItOverlapsNoDisruption() {
         disturbances.begin(10);
         disturbances.begin(15);
         disturbances.end(20);
@@ -22,7 +22,7 @@ final class DisturbancesTest {
     }
 
     @Test
-    void calmBeginsWhenAllIsMended() {
+    void undisruptedPeriodBeginsWhenAllDisruptionsHaveEnded() {
         disturbances.add(10, 20);
         disturbances.begin(40);
 
@@ -33,7 +33,7 @@ final class DisturbancesTest {
     }
 
     @Test
-    void whatIsStillBrokenHasNoEnd() {
+    void ongoingDisruptionHasNoEnd() {
         disturbances.begin(10);
 
         assertThat(disturbances.isCalm(0, 9)).isTrue();
@@ -41,7 +41,7 @@ final class DisturbancesTest {
     }
 
     @Test
-    void whatBecomesKnownLaterCountsAsWell() {
+    void disruptionsReportedLateAreIncluded() {
         disturbances.add(40, 50);
         disturbances.add(10, 20);
         disturbances.add(15, 30);
@@ -55,7 +55,7 @@ final class DisturbancesTest {
     }
 
     @Test
-    void eachBreakIsFeltForAWhileThoughTheyOverlap() {
+    void overlappingDisruptionsEachAffectClientsForLimitedTime() {
         var felt = Disturbances.FELT_NANOS_MAX;
         disturbances.begin(10);
         disturbances.begin(15);

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 /** Tests when the checker requires a producer's messages to arrive in order, and when it does not. */
 final class HistoryOrderTest extends HistoryScenario {
     @Test
-    void aConsumerThatIsAloneSeesEachProducersOrder() {
+    void exclusiveConsumerMustSeeEachProducersOrder() {
         history.ordered("x");
         sendAll("a", 0, 4);
         sendAll("b", 0, 2);
@@ -21,7 +21,7 @@ final class HistoryOrderTest extends HistoryScenario {
     }
 
     @Test
-    void streamedMessagesMustArriveInOrderUnlessAFaultInterruptedTheStream() {
+    void streamedMessagesMustBeInOrderUnlessFaultInterruptedStream() {
         history.ordered("x");
         stream("a");
         take("x", "a-0", "a-2", "a-1");
@@ -48,7 +48,7 @@ final class HistoryOrderTest extends HistoryScenario {
     }
 
     @Test
-    void ofConsumersTogetherNobodyAsksForOrder() {
+    void orderIsNotCheckedForCompetingConsumers() {
         sendAll("a", 0, 3);
         take("x", "a-2", "a-1", "a-0");
 
@@ -56,7 +56,7 @@ final class HistoryOrderTest extends HistoryScenario {
     }
 
     @Test
-    void delayedAndUnacknowledgedMessagesAreOutOfOrderByRight() {
+    void delayedAndUnacknowledgedMessagesMayBeOutOfOrder() {
         history.ordered("x");
         history.sending(message("a-0"));
         history.failed("a-0");
@@ -69,7 +69,7 @@ final class HistoryOrderTest extends HistoryScenario {
     }
 
     @Test
-    void whatALostConnectionHeldMayComeBackInOneBlock() {
+    void messagesHeldByLostConnectionMayBeRedeliveredAsOneBlock() {
         history.ordered("x");
         sendAll("a", 0, 5);
         take("x", "a-0");
@@ -84,7 +84,7 @@ final class HistoryOrderTest extends HistoryScenario {
     }
 
     @Test
-    void aLossThatTheClientDidNotNoticeMayStepBackOnceAsWell() {
+    void unnoticedConnectionLossAllowsOneBackwardStep() {
         history.ordered("x");
         sendAll("a", 0, 4);
         history.broken();
@@ -99,7 +99,7 @@ final class HistoryOrderTest extends HistoryScenario {
     }
 
     @Test
-    void aLossLongAgoIsNoReasonToStepBackNow() {
+    void oldDisruptionDoesNotAllowBackwardStep() {
         history.ordered("x");
         for (int n = 0; n < 5; n++) {
             history.broken();

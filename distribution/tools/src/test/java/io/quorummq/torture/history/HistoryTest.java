@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 /** Tests each guarantee with a history that just satisfies it and one that violates it. */
 final class HistoryTest extends HistoryScenario {
     @Test
-    void aMessageThatIsSentReceivedAndDeletedIsSound() {
+    void sentReceivedAndDeletedMessageIsValid() {
         send("a-0");
         pull("x", "a-0");
         delete("x", "a-0");
@@ -30,7 +30,7 @@ final class HistoryTest extends HistoryScenario {
     }
 
     @Test
-    void anAcknowledgedMessageThatNobodyReceivedIsLost() {
+    void acknowledgedMessageThatWasNeverReceivedIsLost() {
         send("a-0");
         send("a-1");
         pull("x", "a-1");
@@ -43,7 +43,7 @@ final class HistoryTest extends HistoryScenario {
     }
 
     @Test
-    void aMessageSentAgainUntilItWasAcknowledgedIsLostIfNobodyReceivedIt() {
+    void retriedAndAcknowledgedMessageThatWasNeverReceivedIsLost() {
         history.sending(message("a-0").once());
         history.failed("a-0");
         history.sending(message("a-0").once());
@@ -54,7 +54,7 @@ final class HistoryTest extends HistoryScenario {
     }
 
     @Test
-    void aSendOfUnknownOutcomeMayBeReceivedOrNot() {
+    void sendWithUnknownOutcomeMayOrMayNotBeReceived() {
         history.sending(message("a-0"));
         history.sending(message("a-1"));
         history.failed("a-1");
@@ -67,7 +67,7 @@ final class HistoryTest extends HistoryScenario {
     }
 
     @Test
-    void whatNobodySentIsUnexpected() {
+    void messageThatWasNeverSentIsUnexpected() {
         send("a-0");
         pull("x", "a-0");
         delete("x", "a-0");
@@ -80,14 +80,14 @@ final class HistoryTest extends HistoryScenario {
     }
 
     @Test
-    void aBodyThatNobodyMadeIsCorrupt() {
+    void invalidBodyIsReportedAsCorrupt() {
         history.corrupt("x", "?".repeat(100));
 
         assertBroken(Breach.CORRUPT, "?".repeat(80) + "...");
     }
 
     @Test
-    void whatWasRolledBackMustNeverCome() {
+    void rolledBackMessageMustNeverBeReceived() {
         history.sending(message("a-0").in("t"));
         history.withdrawn("a-0");
         history.sending(message("a-1").in("u"));
@@ -102,14 +102,14 @@ final class HistoryTest extends HistoryScenario {
     }
 
     @Test
-    void whatWasAcknowledgedCannotBeRolledBack() {
+    void acknowledgedMessageCannotBeRolledBack() {
         send("a-0");
 
         assertThatThrownBy(() -> history.withdrawn("a-0")).isInstanceOf(Contradiction.class);
     }
 
     @Test
-    void whatIsSentInATransactionMayComeOnceItsCommitWasAskedFor() {
+    void transactionalMessageMayBeReceivedOnlyAfterCommitRequest() {
         history.sending(message("a-0").in("t"));
         history.sending(message("b-0").in("u"));
         pull("x", "b-0");
@@ -125,7 +125,7 @@ final class HistoryTest extends HistoryScenario {
     }
 
     @Test
-    void aTransactionOfUnknownOutcomeComesAsAWholeOrNotAtAll() {
+    void transactionWithUnknownOutcomeMustBeAtomic() {
         for (var name : List.of("a-0", "a-1")) {
             history.sending(message(name).in("neither"));
         }
@@ -148,7 +148,7 @@ final class HistoryTest extends HistoryScenario {
     }
 
     @Test
-    void aMessageThatWasSeenAndIsGoneWithoutADeleteHasVanished() {
+    void receivedMessageThatDisappearsWithoutDeleteHasVanished() {
         send("a-0");
         pull("x", "a-0");
         history.releasing("x", List.of("a-0"));
@@ -163,7 +163,7 @@ final class HistoryTest extends HistoryScenario {
     }
 
     @Test
-    void aMessageThatCameAgainWasNotDeletedBefore() {
+    void redeliveryProvesThatEarlierDeleteHadNoEffect() {
         send("a-0");
         pull("x", "a-0");
         history.deleting("x", List.of("a-0"));
@@ -174,7 +174,7 @@ final class HistoryTest extends HistoryScenario {
     }
 
     @Test
-    void whoMayStillHoldWhatALostSessionGaveHimProvesNothing() {
+    void deliveryFromPossiblyLostSessionIsNotViolation() {
         send("a-0");
         history.broken();
         push("x", "a-0");
@@ -185,7 +185,7 @@ final class HistoryTest extends HistoryScenario {
     }
 
     @Test
-    void aDeleteOfUnknownOutcomeMayHaveDeletedOrNot() {
+    void deleteWithUnknownOutcomeMayOrMayNotTakeEffect() {
         send("a-0");
         pull("x", "a-0");
         history.deleting("x", List.of("a-0"));
@@ -201,7 +201,7 @@ final class HistoryTest extends HistoryScenario {
     }
 
     @Test
-    void aRefusedDeleteDeletedNothingUnlessTheClientAskedTwice() {
+    void rejectedDeleteHasNoEffectUnlessItWasRetried() {
         for (var name : List.of("a-0", "a-1")) {
             send(name);
             pull("x", name);
@@ -214,7 +214,7 @@ final class HistoryTest extends HistoryScenario {
     }
 
     @Test
-    void anAcknowledgedDeleteIsFinalForWhoeverAsksLater() {
+    void acknowledgedDeleteIsFinalForLaterRequests() {
         send("a-0");
         pull("x", "a-0");
         delete("x", "a-0");
@@ -231,7 +231,7 @@ final class HistoryTest extends HistoryScenario {
     }
 
     @Test
-    void whoAskedBeforeTheDeleteWasAcknowledgedMayBeAnsweredAfterIt() {
+    void receiveRequestedBeforeDeleteMayCompleteAfterIt() {
         send("a-0");
         var asked = history.now();
         later(LEASE);
@@ -244,7 +244,7 @@ final class HistoryTest extends HistoryScenario {
     }
 
     @Test
-    void twoAcknowledgedDeletesOfOneMessageAreOneTooMany() {
+    void twoAcknowledgedDeletesOfOneMessageAreViolation() {
         send("a-0");
         var asked = history.now();
         later(LEASE);
@@ -257,7 +257,7 @@ final class HistoryTest extends HistoryScenario {
     }
 
     @Test
-    void aSendDuringAFaultMayBeStoredTwiceAndDeletedOnceMore() {
+    void sendDuringFaultMayBeStoredAndDeletedTwice() {
         history.sending(message("a-0"));
         history.broken();
         send("a-1");
@@ -279,7 +279,7 @@ final class HistoryTest extends HistoryScenario {
     }
 
     @Test
-    void aClientThatSendsNothingTwiceLeavesNoTwinWhateverWasBroken() {
+    void clientWithoutAutomaticResendAllowsNoDuplicateDespiteFault() {
         history.broken();
         history.sending(message("a-0").unrepeated());
         history.failed("a-0");
@@ -298,7 +298,7 @@ final class HistoryTest extends HistoryScenario {
     }
 
     @Test
-    void aDuplicateIdLeavesNoTwinWhateverWasBroken() {
+    void duplicateIdAllowsNoDuplicateDespiteFault() {
         history.broken();
         history.sending(message("a-0").once());
         history.sending(message("a-0").once());
@@ -317,7 +317,7 @@ final class HistoryTest extends HistoryScenario {
     }
 
     @Test
-    void aTwinThatWasReceivedAndNeverDeletedHasVanished() {
+    void duplicateThatWasReceivedButNeverDeletedHasVanished() {
         history.broken();
         send("a-0");
         history.healed();
@@ -330,7 +330,7 @@ final class HistoryTest extends HistoryScenario {
     }
 
     @Test
-    void whileALeaseRunsNobodyElseIsGivenTheMessage() {
+    void leasedMessageMustNotBeDeliveredToAnotherClient() {
         send("a-0");
         var asked = history.now();
         pull("x", "a-0");
@@ -355,7 +355,7 @@ final class HistoryTest extends HistoryScenario {
     }
 
     @Test
-    void aLeaseMayEndALittleEarlyByTheClusterClock() {
+    void leaseMayExpireSlightlyEarlyOnClusterClock() {
         send("a-0");
         pull("x", "a-0");
         later(LEASE.multipliedBy(9).dividedBy(10).minusMillis(500));
@@ -366,7 +366,7 @@ final class HistoryTest extends HistoryScenario {
     }
 
     @Test
-    void aLeaseThatWasMadeLongerHoldsForLonger() {
+    void extendedLeaseHoldsMessageLonger() {
         for (var name : List.of("a-0", "a-1")) {
             send(name);
             pull("x", name);
@@ -384,7 +384,7 @@ final class HistoryTest extends HistoryScenario {
     }
 
     @Test
-    void aSessionThatMayBeLostHoldsNothing() {
+    void possiblyLostSessionDoesNotHoldMessage() {
         send("a-0");
         push("x", "a-0");
         pull("y", "a-0");
@@ -404,7 +404,7 @@ final class HistoryTest extends HistoryScenario {
     }
 
     @Test
-    void whatASessionDeletedItHeldUntilThen() {
+    void sessionMustHaveHeldMessageUntilItsAcknowledgedDelete() {
         send("a-0");
         pull("y", "a-0");
         history.releasing("y", List.of("a-0"));
@@ -423,7 +423,7 @@ final class HistoryTest extends HistoryScenario {
     }
 
     @Test
-    void aDelayedMessageComesNoEarlierThanItsProtocolAllows() {
+    void delayedMessageMustNotArriveEarlierThanProtocolAllows() {
         var delay = Duration.ofSeconds(2);
         var slack = Duration.ofMillis(100);
         for (var name : List.of("a-0", "b-0")) {
@@ -441,7 +441,7 @@ final class HistoryTest extends HistoryScenario {
     }
 
     @Test
-    void howLateADelayedMessageCameIsToldWithoutTheTimeInWhichSomethingWasBroken() {
+    void latenessOfDelayedMessageExcludesDisruptions() {
         history.sending(message("a-0").later(Duration.ofSeconds(2), Duration.ZERO));
         history.sending(message("a-1").later(Duration.ofSeconds(2), Duration.ZERO));
         later(Duration.ofSeconds(5));
@@ -457,7 +457,7 @@ final class HistoryTest extends HistoryScenario {
     }
 
     @Test
-    void ofABackupOnlyWhatWasAcknowledgedBeforeItMustBeThere() {
+    void restoreRequiresOnlyMessagesAcknowledgedBeforeBackup() {
         send("a-0");
         send("a-1");
         var backup = history.now();
@@ -471,7 +471,7 @@ final class HistoryTest extends HistoryScenario {
     }
 
     @Test
-    void aStaleReceiptHandleMustBeRefused() {
+    void staleReceiptHandleMustBeRejected() {
         send("a-0");
         history.broken();
         send("a-1");
@@ -487,7 +487,7 @@ final class HistoryTest extends HistoryScenario {
     }
 
     @Test
-    void twinsInOneBatchAreDeletedBoth() {
+    void bothDuplicatesInOneBatchCanBeDeleted() {
         history.broken();
         send("a-0");
         pull("x", "a-0");
@@ -498,7 +498,7 @@ final class HistoryTest extends HistoryScenario {
     }
 
     @Test
-    void aClientThatSpeaksOfWhatItDidNotReceiveIsWrong() {
+    void reportAboutUnknownMessageIsInconsistent() {
         send("a-0");
         pull("x", "a-0");
 
@@ -508,7 +508,7 @@ final class HistoryTest extends HistoryScenario {
     }
 
     @Test
-    void manyFindingsAreCutShort() {
+    void longListOfFindingsIsTruncated() {
         sendAll("a", 0, 20);
 
         assertThat(history.verdict().count(Breach.LOST)).isEqualTo(20);

@@ -13,20 +13,20 @@ final class PaceTest {
     private final Pace pace = new Pace(100, clock);
 
     @Test
-    void clientsTakeTurnsAtTheRate() {
+    void slotsAreSpacedAccordingToRate() {
         assertThat(pace.turn(1)).isZero();
         assertThat(pace.turn(1)).isEqualTo(10 * MILLISECOND);
         assertThat(pace.turn(1)).isEqualTo(20 * MILLISECOND);
     }
 
     @Test
-    void aBatchTakesTheTurnsOfAllItsMessages() {
+    void batchReservesSlotsForAllItsMessages() {
         assertThat(pace.turn(16)).isZero();
         assertThat(pace.turn(1)).isEqualTo(160 * MILLISECOND);
     }
 
     @Test
-    void whatAnOutageKeptFromBeingSentIsNotMadeUpFor() {
+    void sendsMissedDuringOutageAreNotMadeUp() {
         assertThat(pace.turn(1)).isZero();
 
         clock.passes(Duration.ofSeconds(30));

@@ -40,7 +40,7 @@ final class PushEndpointTest {
     }
 
     @Test
-    void whatIsPushedAgainBecauseAnAnswerWasLostIsNoBreach() throws Exception {
+    void repeatedPushAfterLostResponseIsNotViolation() throws Exception {
         assertThat(push()).isEqualTo(204);
         assertThat(push()).isEqualTo(204);
 
@@ -48,7 +48,7 @@ final class PushEndpointTest {
     }
 
     @Test
-    void whatAFailingEndpointWasOfferedIsNotReceived() throws Exception {
+    void messageRejectedByFailingEndpointDoesNotCountAsReceived() throws Exception {
         endpoint.failing(true);
 
         assertThat(push()).isEqualTo(503);

@@ -40,7 +40,7 @@ final class QueueConsumerTest {
     }
 
     @Test
-    void whatIsTakenIsDeletedAndToldOf() throws Exception {
+    void receivedMessageIsDeletedAndRecorded() throws Exception {
         client.come(received("handle"));
 
         receive(Habit.NONE);
@@ -51,7 +51,7 @@ final class QueueConsumerTest {
     }
 
     @Test
-    void aDeleteThatIsRefusedIsNoDelete() throws Exception {
+    void rejectedDeleteIsNotRecordedAsDelete() throws Exception {
         client.come(received("handle"));
         client.outdated.add("handle");
 
@@ -62,7 +62,7 @@ final class QueueConsumerTest {
     }
 
     @Test
-    void aBodyThatIsNotWholeIsToldOf() throws Exception {
+    void corruptBodyIsRecorded() throws Exception {
         client.come(Received.of(Body.of(MESSAGE, 100).replace('a', 'b')));
 
         receive(Habit.NONE);
@@ -71,7 +71,7 @@ final class QueueConsumerTest {
     }
 
     @Test
-    void afterAFailureTheClientRecoversAndGoesOn() throws Exception {
+    void clientRecoversAndContinuesAfterFailure() throws Exception {
         client.come(received("first"), received("second"));
         client.failures = 1;
 
@@ -82,7 +82,7 @@ final class QueueConsumerTest {
     }
 
     @Test
-    void anUncheckedFailureOfItsLibraryEndsNoConsumer() throws Exception {
+    void uncheckedLibraryExceptionDoesNotStopConsumer() throws Exception {
         client.come(received("first"), received("second"));
         client.failures = 1;
         client.failure = new IllegalStateException("failing over");
@@ -93,7 +93,7 @@ final class QueueConsumerTest {
     }
 
     @Test
-    void aConsumerThatContradictsItselfEnds() {
+    void inconsistentReportStopsConsumer() {
         client.come(received("handle"));
         Habit ofAnother = (consumer, received) -> {
             history.releasing("another", Received.names(received));
@@ -104,7 +104,7 @@ final class QueueConsumerTest {
     }
 
     @Test
-    void theHandleOfALeaseThatWasLetEndIsTriedWhenTheMessageComesAgain() throws Exception {
+    void expiredReceiptHandleIsTriedOnRedelivery() throws Exception {
         client.come(received("first"), received("second"));
         client.outdated.add("first");
 
@@ -115,7 +115,7 @@ final class QueueConsumerTest {
     }
 
     @Test
-    void anOldHandleThatIsAcceptedIsToldOf() throws Exception {
+    void acceptedStaleHandleIsRecorded() throws Exception {
         client.come(received("first"), received("second"));
 
         receive(new LetsLeasesEnd(100, client, new ConcurrentHashMap<>(), history, new SplittableRandom(1)));
@@ -124,7 +124,7 @@ final class QueueConsumerTest {
     }
 
     @Test
-    void inTheEndEverythingIsDeletedAtOnce() throws Exception {
+    void drainingDeletesEverythingImmediately() throws Exception {
         var shift = new Shift(workers, clock);
         shift.drain();
         client.come(received("handle"));

@@ -23,7 +23,7 @@ final class SenderTest {
     private final Witness witness = new Witness(history, new Silences(clock), new LastFailures(), clock);
 
     @Test
-    void aMessageWithADuplicateIdIsRepeatedUntilItIsAcknowledged() throws Exception {
+    void messageWithDuplicateIdIsRetriedUntilAcknowledged() throws Exception {
         var client = new Client(workers, 1, 2);
 
         send(client, new Mix(100, 0, 0, 2));
@@ -36,7 +36,7 @@ final class SenderTest {
     }
 
     @Test
-    void everyMessageHasANameOfItsOwnAndALengthAsSet() throws Exception {
+    void everyMessageHasUniqueNameAndConfiguredLength() throws Exception {
         var client = new Client(workers, 20, 0);
 
         send(client, new Mix(0, 50, 0, 4));
@@ -46,7 +46,7 @@ final class SenderTest {
     }
 
     @Test
-    void aSendThatFailedHasAnUnknownOutcome() throws Exception {
+    void failedSendHasUnknownOutcome() throws Exception {
         var client = new Client(workers, 1, 1);
 
         send(client, Mix.SINGLE);
@@ -58,7 +58,7 @@ final class SenderTest {
     }
 
     @Test
-    void overAmqpSeveralSendsAreUnderWayAtATime() throws Exception {
+    void amqpProducerHasSeveralSendsInFlight() throws Exception {
         var client = new Client(workers, 20, 1);
 
         send(Protocol.AMQP, client, Mix.SINGLE);
@@ -70,7 +70,7 @@ final class SenderTest {
     }
 
     @Test
-    void aCoreProducerOfTheOrderedQueueStreamsMessages() throws Exception {
+    void coreProducerOfOrderedQueueStreamsMessages() throws Exception {
         var client = new Client(workers, 20, 0);
 
         send(Protocol.CORE, client, Mix.IN_ORDER);
@@ -79,7 +79,7 @@ final class SenderTest {
     }
 
     @Test
-    void whatFailedBeforeItsCommitMustNeverCome() throws Exception {
+    void transactionThatFailedBeforeCommitMustNeverBeReceived() throws Exception {
         var client = new Client(workers, 1, 1);
 
         send(client, TOGETHER);
@@ -89,7 +89,7 @@ final class SenderTest {
     }
 
     @Test
-    void aCommitThatFailedHasAnUnknownOutcome() throws Exception {
+    void failedCommitHasUnknownOutcome() throws Exception {
         var client = new Client(workers, 1, 1);
         client.isCommitAsked = true;
 
@@ -101,7 +101,7 @@ final class SenderTest {
     }
 
     @Test
-    void whatIsRolledBackIsWithdrawnWhateverBecomesOfTheRollback() throws Exception {
+    void messagesCountAsRolledBackEvenIfRollbackFails() throws Exception {
         var client = new Client(workers, 1, 1);
 
         send(client, new Mix(0, 0, 100, 4));

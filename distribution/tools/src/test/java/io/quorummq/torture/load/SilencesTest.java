@@ -12,7 +12,7 @@ final class SilencesTest {
     private final Silences silences = new Silences(clock);
 
     @Test
-    void aSilenceIsTheLongestTimeWithoutAnAcknowledgementInTheRound() {
+    void outageIsLongestTimeWithoutAcknowledgmentInRound() {
         silences.fault("kill-leader");
         after(1, Protocol.HTTP);
         after(3, Protocol.HTTP);
@@ -23,7 +23,7 @@ final class SilencesTest {
     }
 
     @Test
-    void anAcknowledgementThatWasOnItsWayWhenTheFaultCameDoesNotEndTheSilence() {
+    void acknowledgmentInFlightAtFaultDoesNotEndOutage() {
         silences.fault("kill-leader");
         after(0, Protocol.CORE);
         after(5, Protocol.CORE);
@@ -33,7 +33,7 @@ final class SilencesTest {
     }
 
     @Test
-    void aProtocolThatIsNeverServedIsSilentToTheEndOfTheRound() {
+    void outageOfUnavailableProtocolLastsUntilEndOfRound() {
         silences.fault("kill-all");
         after(4, Protocol.CORE);
         clock.passes(Duration.ofSeconds(2));
@@ -44,7 +44,7 @@ final class SilencesTest {
     }
 
     @Test
-    void timeOutsideOfRoundsDoesNotCount() {
+    void timeOutsideRoundsIsNotCounted() {
         silences.fault("kill-leader");
         after(1, Protocol.values());
         silences.settle();
@@ -60,7 +60,7 @@ final class SilencesTest {
     }
 
     @Test
-    void theNextFaultEndsTheRoundOfTheOneBefore() {
+    void nextFaultEndsPreviousRound() {
         silences.fault("storm");
         after(1, Protocol.values());
         silences.fault("storm");
@@ -74,7 +74,7 @@ final class SilencesTest {
     }
 
     @Test
-    void onlyASendThatBeganAfterwardsShowsThatAProtocolIsServed() {
+    void onlySendStartedAfterFaultProvesAvailability() {
         var before = clock.getAsLong();
         clock.passes(Duration.ofSeconds(1));
         var fault = clock.getAsLong();
@@ -90,7 +90,7 @@ final class SilencesTest {
     }
 
     @Test
-    void theTableHasALineForEachFaultAndProtocol() {
+    void tableHasRowForEachFaultAndProtocol() {
         silences.fault("pause-leader");
         after(1, Protocol.values());
         silences.fault("kill-leader");

@@ -22,7 +22,7 @@ final class SubscriptionTest {
     private final Witness witness = new Witness(history, new Silences(clock), new LastFailures(), clock);
 
     @Test
-    void everySubscriptionWhoseFilterMatchesIsToGetACopy() throws Exception {
+    void everyMatchingSubscriptionMustReceiveCopy() throws Exception {
         publish();
 
         Subscription.to(RED.tags()).forEach(this::receive);
@@ -33,7 +33,7 @@ final class SubscriptionTest {
     }
 
     @Test
-    void aCopyThatOneSubscriptionNeverGetsIsLost() throws Exception {
+    void copyThatSubscriptionNeverReceivesIsLost() throws Exception {
         publish();
 
         Subscription.to(RED.tags()).stream()
@@ -46,7 +46,7 @@ final class SubscriptionTest {
     }
 
     @Test
-    void aCopyThatAFilterShouldHaveKeptAwayIsUnexpected() throws Exception {
+    void copyThatFilterShouldHaveExcludedIsUnexpected() throws Exception {
         publish();
 
         Subscription.to(RED.tags()).forEach(this::receive);

@@ -56,7 +56,7 @@ final class UncheckedFailureTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"createTextMessage second", "commit"})
-    void aTransactionThatFailedIsNotCommittedWithTheNext(String call) throws Exception {
+    void failedTransactionIsNotCommittedWithNextOne(String call) throws Exception {
         factory.failing = call::equals;
         assertThatThrownBy(() -> send("first", "second")).hasMessage(FAILING_OVER);
         factory.failing = any -> false;
@@ -68,7 +68,7 @@ final class UncheckedFailureTest {
     }
 
     @Test
-    void whatWasNotRolledBackIsNotCommittedWithTheNext() throws Exception {
+    void messagesOfFailedRollbackAreNotCommittedWithNextTransaction() throws Exception {
         factory.failing = "rollback"::equals;
         assertThatThrownBy(() -> sender.sendAndRollBack(List.of("withdrawn"))).hasMessage(FAILING_OVER);
         sender.recover();
@@ -80,7 +80,7 @@ final class UncheckedFailureTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"commit", "rollback"})
-    void whatAConsumerHeldComesAgain(String call) throws Exception {
+    void messagesHeldByFailedConsumerAreRedelivered(String call) throws Exception {
         send("held");
         receiveUpTo("held");
         factory.failing = name -> name.equals(call) || name.equals("close");

@@ -12,7 +12,7 @@ final class WorkersTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     @Test
-    void workersEndAfterWhatTheyAreDoing() throws Exception {
+    void workersStopAfterCurrentOperation() throws Exception {
         var workers = new Workers(System::nanoTime, PATIENCE);
         var done = new CountDownLatch(1);
         workers.start("one", () -> {
@@ -26,7 +26,7 @@ final class WorkersTest {
     }
 
     @Test
-    void aWorkerThatHangsIsNamedWithWhatItIsDoing() throws Exception {
+    void hangingWorkerIsReportedWithStackTrace() throws Exception {
         var workers = new Workers(System::nanoTime, Duration.ofMillis(1));
         var never = new CountDownLatch(1);
         var begun = new CountDownLatch(1);
@@ -44,7 +44,7 @@ final class WorkersTest {
     }
 
     @Test
-    void aWorkerThatDiedIsNotOverlooked() {
+    void workerThatDiedIsReported() {
         var workers = new Workers(System::nanoTime, PATIENCE);
         workers.start("one", () -> {
             throw new IllegalStateException("a bug");

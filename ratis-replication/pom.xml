@@ -113,18 +113,18 @@
                 <quorummq.test.storage>io.quorummq.replication.artemis.SoloStorage</quorummq.test.storage>
               </systemPropertyVariables>
               <includes>
-                <include>io/quorummq/core/artemis/GateCrashTest.java</include>
-                <include>io/quorummq/core/artemis/GateTroubleTest.java</include>
-                <include>io/quorummq/core/artemis/JmsContractTest.java</include>
-                <include>io/quorummq/core/artemis/LeaseTest.java</include>
-                <include>io/quorummq/core/artemis/MoveTest.java</include>
-                <include>io/quorummq/core/artemis/NewQueueTest.java</include>
-                <include>io/quorummq/core/artemis/PagingBudgetTest.java</include>
-                <include>io/quorummq/core/artemis/RestartTest.java</include>
-                <include>io/quorummq/core/artemis/RewindModelTest.java</include>
-                <include>io/quorummq/core/artemis/RewindTest.java</include>
-                <include>io/quorummq/core/artemis/SendOnceTest.java</include>
-                <include>io/quorummq/core/artemis/TopicTest.java</include>
+                <include>io/quorummq/core/artemis/engine/GateCrashTest.java</include>
+                <include>io/quorummq/core/artemis/engine/GateTroubleTest.java</include>
+                <include>io/quorummq/core/artemis/engine/JmsContractTest.java</include>
+                <include>io/quorummq/core/artemis/engine/LeaseTest.java</include>
+                <include>io/quorummq/core/artemis/engine/MoveTest.java</include>
+                <include>io/quorummq/core/artemis/engine/NewQueueTest.java</include>
+                <include>io/quorummq/core/artemis/engine/PagingBudgetTest.java</include>
+                <include>io/quorummq/core/artemis/engine/RestartTest.java</include>
+                <include>io/quorummq/core/artemis/engine/RewindModelTest.java</include>
+                <include>io/quorummq/core/artemis/engine/RewindTest.java</include>
+                <include>io/quorummq/core/artemis/engine/SendOnceTest.java</include>
+                <include>io/quorummq/core/artemis/engine/TopicTest.java</include>
               </includes>
               <reportsDirectory>${project.build.directory}/surefire-reports-engine</reportsDirectory>
             </configuration>

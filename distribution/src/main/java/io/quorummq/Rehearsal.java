@@ -4,7 +4,7 @@ package io.quorummq;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpServer;
-import io.quorummq.cli.Logging;
+import io.quorummq.cli.logging.Logging;
 import io.quorummq.cluster.ClusterRequest;
 import io.quorummq.cluster.ClusterStatus;
 import io.quorummq.cluster.ClusterStatus.ReplicaStatus;

@@ -143,22 +143,26 @@ final class ArchitectureTest {
                 .should()
                 .beFreeOfCycles()
                 .check(product);
+        slices().matching("io.quorummq.node.(*)..").should().beFreeOfCycles().check(product);
+        slices().matching("io.quorummq.cli.(*)..").should().beFreeOfCycles().check(product);
         slices().matching("io.quorummq.(*)..").should().beFreeOfCycles().check(product);
     }
 
     /** The engine is assembled from its subpackages, and none of them may depend on the engine package itself. */
     @Test
     void enginePackagesDependOnlyDownward() {
-        slices().matching("io.quorummq.core.artemis.(*)..")
+        slices().matching("io.quorummq.core.artemis.(**)")
                 .should()
                 .beFreeOfCycles()
                 .check(product);
         noClasses()
                 .that()
-                .resideInAPackage("io.quorummq.core.artemis.*..")
+                .resideInAPackage("io.quorummq.core..")
+                .and()
+                .resideOutsideOfPackage("io.quorummq.core.artemis.engine")
                 .should()
                 .dependOnClassesThat()
-                .resideInAPackage("io.quorummq.core.artemis")
+                .resideInAPackage("io.quorummq.core.artemis.engine")
                 .check(product);
     }
 

@@ -4,7 +4,7 @@ package io.quorummq.rest;
 import io.quorummq.core.artemis.PluginSettings;
 import java.util.Map;
 
-/** The broker plugin that carries the {@link io.quorummq.rest.http.RestSettings} in {@code broker.xml}. */
+/** The broker plugin that carries the {@link io.quorummq.rest.transport.RestSettings} in {@code broker.xml}. */
 public final class CmqBridge extends PluginSettings {
     @Override
     protected Map<String, String> usual() {

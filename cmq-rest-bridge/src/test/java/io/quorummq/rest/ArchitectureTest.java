@@ -34,7 +34,11 @@ final class ArchitectureTest {
     void onlyHttpAndPushPackagesDependOnJaxRsAndJetty() {
         noClasses()
                 .that()
-                .resideOutsideOfPackages("io.quorummq.rest.http", "io.quorummq.rest.push")
+                .resideOutsideOfPackages(
+                        "io.quorummq.rest.http",
+                        "io.quorummq.rest.tcp",
+                        "io.quorummq.rest.transport",
+                        "io.quorummq.rest.push")
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("jakarta..", "org.glassfish..", "org.eclipse..")

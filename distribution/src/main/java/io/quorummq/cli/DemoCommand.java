@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cli;
 
+import io.quorummq.cli.logging.Logging;
+import io.quorummq.cli.option.Version;
 import io.quorummq.demo.ClusterDemoRun;
 import io.quorummq.demo.DemoRun;
 import java.io.PrintWriter;

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.cli;
 
+import io.quorummq.cli.option.Version;
+import io.quorummq.cli.output.Errors;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -53,7 +55,7 @@ public final class QuorumMq implements Runnable {
      * Returns the parser for one command. If the command declares {@code addMethodSubcommands = false}, only the named
      * subcommand is added, or all subcommands if none has that name.
      */
-    static CommandLine parser(Object command, String subcommand) {
+    public static CommandLine parser(Object command, String subcommand) {
         var line = new CommandLine(command);
         if (!about(command).addMethodSubcommands()) {
             var all = CommandLine.getCommandMethods(command.getClass(), null);

@@ -3,6 +3,8 @@ package io.quorummq.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorummq.cli.instance.CheckCommand;
+import io.quorummq.cli.instance.CreateCommand;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

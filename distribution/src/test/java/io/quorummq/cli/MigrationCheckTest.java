@@ -6,9 +6,10 @@ import static io.quorummq.cli.ArtemisFixture.filesModule;
 import static io.quorummq.cli.ArtemisFixture.module;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorummq.cli.output.Errors;
 import io.quorummq.config.Home;
 import io.quorummq.config.UserMigration;
-import io.quorummq.core.artemis.survey.OldInstance;
+import io.quorummq.core.artemis.storage.survey.OldInstance;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.system.TestKeyStore;
 import java.io.IOException;

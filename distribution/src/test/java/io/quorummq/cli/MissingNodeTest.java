@@ -3,6 +3,8 @@ package io.quorummq.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorummq.cli.client.CmqCommands;
+import io.quorummq.cli.queue.QueueCommand;
 import io.quorummq.cmqclient.CmqServerDouble;
 import io.quorummq.config.ClusterMaker;
 import io.quorummq.config.ClusterPlan;

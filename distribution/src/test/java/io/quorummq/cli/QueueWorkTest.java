@@ -4,6 +4,7 @@ package io.quorummq.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.quorummq.cli.output.Terminal;
 import io.quorummq.queues.TestNode;
 import jakarta.jms.JMSContext;
 import java.io.IOException;

@@ -4,6 +4,16 @@ package io.quorummq.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorummq.cli.admin.ConnectionsCommand;
+import io.quorummq.cli.admin.CredentialCommand;
+import io.quorummq.cli.admin.DefinitionsCommand;
+import io.quorummq.cli.client.CmqCommands;
+import io.quorummq.cli.output.Consent;
+import io.quorummq.cli.output.Terminal;
+import io.quorummq.cli.queue.QueueCommand;
+import io.quorummq.cli.queue.SendCommand;
+import io.quorummq.cli.topic.SubscriptionCommand;
+import io.quorummq.cli.topic.TopicCommand;
 import io.quorummq.cluster.Json;
 import io.quorummq.cluster.PeerConnector;
 import io.quorummq.cmqclient.Row;

@@ -4,6 +4,10 @@ package io.quorummq.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorummq.cli.client.CmqCommands;
+import io.quorummq.cli.topic.PublishCommand;
+import io.quorummq.cli.topic.SubscriptionCommand;
+import io.quorummq.cli.topic.TopicCommand;
 import io.quorummq.cmqclient.CmqServerDouble;
 import java.io.ByteArrayInputStream;
 import java.io.PrintWriter;

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
-import io.quorummq.cli.CredentialCommand;
 import io.quorummq.cli.QuorumMq;
+import io.quorummq.cli.admin.CredentialCommand;
 import io.quorummq.cluster.PeerConnector;
 import io.quorummq.cmqclient.CmqClient;
 import io.quorummq.cmqclient.CmqReply;

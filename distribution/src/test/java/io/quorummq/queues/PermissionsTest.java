@@ -5,8 +5,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorummq.cli.CredentialCommand;
 import io.quorummq.cli.QuorumMq;
+import io.quorummq.cli.admin.CredentialCommand;
 import io.quorummq.cluster.PeerConnector;
 import io.quorummq.cmqclient.CmqClient;
 import io.quorummq.cmqclient.CmqClientSettings;

@@ -7,9 +7,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.opentelemetry.proto.collector.trace.v1.ExportTraceServiceRequest;
 import io.opentelemetry.proto.trace.v1.Span;
-import io.quorummq.cli.CmqCommands;
 import io.quorummq.cli.QuorumMq;
-import io.quorummq.cli.TraceCommand;
+import io.quorummq.cli.client.CmqCommands;
+import io.quorummq.cli.queue.TraceCommand;
 import io.quorummq.cmqclient.CmqClient;
 import io.quorummq.cmqclient.CmqReply;
 import io.quorummq.config.Port;

@@ -15,7 +15,7 @@ import java.util.jar.JarOutputStream;
  * faults run inside the broker's process and come from a JAR that is never part of a product build.
  */
 final class FaultyBuild {
-    private static final String PLUGIN = "io.quorummq.core.artemis.FaultyPlugin";
+    private static final String PLUGIN = "io.quorummq.core.artemis.engine.FaultyPlugin";
 
     private final Path directory;
 

@@ -4,7 +4,7 @@ package io.quorummq.system;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.quorummq.node.OldBrokerFiles;
+import io.quorummq.node.restore.OldBrokerFiles;
 import io.quorummq.torture.cluster.LocalCluster;
 import io.quorummq.torture.cluster.Outcome;
 import jakarta.jms.Connection;

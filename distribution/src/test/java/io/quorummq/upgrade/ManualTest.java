@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.quorummq.Main;
 import io.quorummq.admin.AdminSettings;
-import io.quorummq.core.artemis.EngineSettings;
+import io.quorummq.core.artemis.configuration.EngineSettings;
 import io.quorummq.core.memory.MemoryBudget;
 import io.quorummq.replication.ReplicationSettings;
-import io.quorummq.rest.http.RestSettings;
+import io.quorummq.rest.transport.RestSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,7 +3,15 @@ package io.quorummq.rest.http;
 
 import io.quorummq.core.credential.Credentials;
 import io.quorummq.rest.request.Requests;
+import io.quorummq.rest.tcp.TcpConnection;
+import io.quorummq.rest.tcp.TcpConnections;
 import io.quorummq.rest.tcp.TcpLogins;
+import io.quorummq.rest.transport.CmqConnector;
+import io.quorummq.rest.transport.Endpoint;
+import io.quorummq.rest.transport.EndpointException;
+import io.quorummq.rest.transport.HeaderMemory;
+import io.quorummq.rest.transport.ResponseMemory;
+import io.quorummq.rest.transport.RestSettings;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.channels.UnresolvedAddressException;

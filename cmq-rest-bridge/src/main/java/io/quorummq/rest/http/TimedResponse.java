@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.rest.http;
 
+import io.quorummq.rest.transport.CmqEndPoint;
+import io.quorummq.rest.transport.ResponseMemory;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;

@@ -8,6 +8,7 @@ import io.quorummq.core.queue.Broker;
 import io.quorummq.core.queue.Leader;
 import io.quorummq.core.queue.Queues;
 import io.quorummq.rest.request.Requests;
+import io.quorummq.rest.transport.RestSettings;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.quorummq.rest.transport.Endpoint;
+import io.quorummq.rest.transport.EndpointException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;

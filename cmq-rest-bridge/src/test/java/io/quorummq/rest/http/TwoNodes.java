@@ -9,6 +9,7 @@ import io.quorummq.core.queue.Broker;
 import io.quorummq.core.queue.Leader;
 import io.quorummq.core.queue.Queues;
 import io.quorummq.rest.request.Requests;
+import io.quorummq.rest.transport.RestSettings;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;

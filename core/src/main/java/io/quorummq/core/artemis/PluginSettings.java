@@ -19,7 +19,7 @@ public abstract class PluginSettings implements ActiveMQServerPlugin {
         properties = Map.copyOf(values);
     }
 
-    final Map<String, String> properties() {
+    public final Map<String, String> properties() {
         return properties;
     }
 
@@ -31,7 +31,7 @@ public abstract class PluginSettings implements ActiveMQServerPlugin {
         return Map.of();
     }
 
-    final Map<String, String> usualProperties() {
+    public final Map<String, String> usualProperties() {
         return usual().entrySet().stream()
                 .collect(Collectors.toUnmodifiableMap(
                         Map.Entry::getKey, property -> XMLUtil.replaceSystemPropsInString(property.getValue())));

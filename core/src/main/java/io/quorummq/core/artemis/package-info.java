@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /**
- * The embedded Apache Artemis engine. It is customized through Artemis' extension points and hidden behind the broker
- * interface that the CMQ API uses.
+ * The broker engine, which is an embedded Apache Artemis server. This package holds only the plugin classes that
+ * {@code broker.xml} refers to.
  */
 @NullMarked
 package io.quorummq.core.artemis;

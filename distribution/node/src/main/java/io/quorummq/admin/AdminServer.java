@@ -3,8 +3,8 @@ package io.quorummq.admin;
 
 import io.quorummq.admin.console.Console;
 import io.quorummq.core.ConfigurationException;
-import io.quorummq.rest.http.Endpoint;
 import io.quorummq.rest.http.JerseyResources;
+import io.quorummq.rest.transport.Endpoint;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;

@@ -4,7 +4,7 @@ package io.quorummq.admin;
 import io.quorummq.core.ConfigurationException;
 import io.quorummq.core.PluginProperties;
 import io.quorummq.rest.http.CmqHttpServer;
-import io.quorummq.rest.http.Endpoint;
+import io.quorummq.rest.transport.Endpoint;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -64,7 +64,7 @@ public record AdminSettings(String host, int port, Optional<Https> https, Durati
 
     /** A TLS port and the PKCS12 key store with its certificate. */
     public record Https(Endpoint endpoint, Path keyStore, String password) {
-        /** Loads the key store. Throws {@link io.quorummq.rest.http.EndpointException} if it cannot be used. */
+        /** Loads the key store. Throws {@link io.quorummq.rest.transport.EndpointException} if it cannot be used. */
         public SslContextFactory.Server tls() {
             return CmqHttpServer.tls(endpoint, keyStore, password);
         }

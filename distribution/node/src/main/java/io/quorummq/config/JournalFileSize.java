@@ -2,7 +2,7 @@
 package io.quorummq.config;
 
 import io.quorummq.core.ConfigurationException;
-import io.quorummq.core.artemis.BrokerConfiguration;
+import io.quorummq.core.artemis.configuration.BrokerConfiguration;
 import io.quorummq.core.artemis.configuration.BrokerProperties;
 import io.quorummq.core.file.DurableFile;
 import io.quorummq.core.file.XmlFile;

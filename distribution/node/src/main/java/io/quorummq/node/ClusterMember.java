@@ -9,7 +9,7 @@ import io.quorummq.config.BrokerBehaviour;
 import io.quorummq.config.Home;
 import io.quorummq.config.UserMigration;
 import io.quorummq.core.ConfigurationException;
-import io.quorummq.core.artemis.BrokerConfiguration;
+import io.quorummq.core.artemis.configuration.BrokerConfiguration;
 import io.quorummq.core.file.DurableFile;
 import io.quorummq.core.memory.HeapTooSmallException;
 import io.quorummq.core.memory.MemoryAlarm;
@@ -17,6 +17,35 @@ import io.quorummq.core.memory.MemoryBudget;
 import io.quorummq.core.push.PushListener;
 import io.quorummq.core.thread.DaemonThreads;
 import io.quorummq.node.Housekeeping.Duty;
+import io.quorummq.node.administration.Backups;
+import io.quorummq.node.administration.Certificates;
+import io.quorummq.node.administration.ClusterCommands;
+import io.quorummq.node.administration.ClusterService;
+import io.quorummq.node.administration.CredentialCommands;
+import io.quorummq.node.administration.IdentityService;
+import io.quorummq.node.administration.JoinCoordinator;
+import io.quorummq.node.administration.KnownNodes;
+import io.quorummq.node.administration.OwnIdentity;
+import io.quorummq.node.administration.OwnStatus;
+import io.quorummq.node.administration.StatusReport;
+import io.quorummq.node.administration.Verification;
+import io.quorummq.node.metadata.ClusterCredentials;
+import io.quorummq.node.metadata.ClusterFiles;
+import io.quorummq.node.metadata.ClusterLevel;
+import io.quorummq.node.metadata.ClusterSessions;
+import io.quorummq.node.metadata.LeaderDuties;
+import io.quorummq.node.metadata.LevelWatch;
+import io.quorummq.node.monitoring.Absences;
+import io.quorummq.node.monitoring.AcceptorWatch;
+import io.quorummq.node.monitoring.CertificateWatch;
+import io.quorummq.node.monitoring.ClockWatch;
+import io.quorummq.node.monitoring.DiskWatch;
+import io.quorummq.node.monitoring.HeapShortage;
+import io.quorummq.node.monitoring.ReplicationMeters;
+import io.quorummq.node.shard.ActiveBroker;
+import io.quorummq.node.shard.LeaderCalls;
+import io.quorummq.node.shard.Shard;
+import io.quorummq.node.warmup.Rehearsal;
 import io.quorummq.replication.ReplicationPlugin;
 import io.quorummq.replication.ReplicationSettings;
 import io.quorummq.replication.artemis.ReplicatedStorage;
@@ -53,9 +82,9 @@ import org.jspecify.annotations.Nullable;
  * Assembles the components that make this node a member of its cluster: its identity, its peer port, the disk and clock
  * monitors, and its shard. An instance can be opened and closed only once.
  */
-final class ClusterMember implements AutoCloseable {
+public final class ClusterMember implements AutoCloseable {
     /** The shard that also stores the cluster's metadata files. */
-    static final String SHARD = "0";
+    public static final String SHARD = "0";
 
     private static final int THREADS_MAX = 8;
 

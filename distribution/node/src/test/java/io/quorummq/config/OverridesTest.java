@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorummq.admin.AdminPlugin;
 import io.quorummq.core.ConfigurationException;
-import io.quorummq.core.artemis.BrokerConfiguration;
 import io.quorummq.core.artemis.QueuePlugin;
+import io.quorummq.core.artemis.configuration.BrokerConfiguration;
 import io.quorummq.replication.ReplicationPlugin;
 import io.quorummq.rest.CmqBridge;
 import java.nio.file.Files;

@@ -2,9 +2,9 @@
 package io.quorummq.replication.artemis;
 
 import io.quorummq.core.FeatureLevel;
-import io.quorummq.core.artemis.BrokerConfiguration;
-import io.quorummq.core.artemis.EmbeddedArtemis;
-import io.quorummq.core.artemis.EngineSettings;
+import io.quorummq.core.artemis.configuration.BrokerConfiguration;
+import io.quorummq.core.artemis.configuration.EngineSettings;
+import io.quorummq.core.artemis.engine.EmbeddedArtemis;
 import io.quorummq.core.artemis.storage.Storage;
 import io.quorummq.core.credential.Credential;
 import io.quorummq.core.memory.MemoryAlarm;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.replication.artemis;
 
-import io.quorummq.core.artemis.EmbeddedArtemis;
+import io.quorummq.core.artemis.engine.EmbeddedArtemis;
 import io.quorummq.replication.leadership.HeldLog;
 import io.quorummq.replication.leadership.LeaderFiles;
 import io.quorummq.replication.leadership.WritingLimits;

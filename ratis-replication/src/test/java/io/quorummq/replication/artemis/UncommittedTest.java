@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorummq.core.ConfigurationException;
-import io.quorummq.core.artemis.EmbeddedArtemis;
+import io.quorummq.core.artemis.engine.EmbeddedArtemis;
 import io.quorummq.replication.leadership.HeldLog;
 import io.quorummq.replication.leadership.LeaderFiles;
 import jakarta.jms.Connection;

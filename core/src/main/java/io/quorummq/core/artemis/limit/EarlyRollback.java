@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.limit;
 
-import io.quorummq.core.artemis.part.PrivateField;
+import io.quorummq.core.artemis.extension.PrivateField;
 import io.quorummq.core.artemis.storage.Operation;
 import java.lang.invoke.VarHandle;
 import java.lang.reflect.Field;

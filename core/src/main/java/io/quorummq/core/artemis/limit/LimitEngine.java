@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.limit;
 
-import io.quorummq.core.artemis.part.EnginePart;
+import io.quorummq.core.artemis.extension.EnginePart;
 import io.quorummq.core.limit.Limit;
 import io.quorummq.core.limit.LimitUsage;
 import io.quorummq.core.limit.ResourceLimits;

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.limit;
 
-import io.quorummq.core.artemis.message.OpenWire;
-import io.quorummq.core.artemis.part.PrivateField;
+import io.quorummq.core.artemis.extension.PrivateField;
+import io.quorummq.core.artemis.storage.message.OpenWire;
 import io.quorummq.core.limit.Limit;
 import java.lang.invoke.VarHandle;
 import java.util.Optional;

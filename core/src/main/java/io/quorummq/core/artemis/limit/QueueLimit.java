@@ -2,8 +2,8 @@
 package io.quorummq.core.artemis.limit;
 
 import io.quorummq.core.CmqError;
-import io.quorummq.core.artemis.message.OpenWire;
-import io.quorummq.core.artemis.part.InternalQueues;
+import io.quorummq.core.artemis.extension.InternalQueues;
+import io.quorummq.core.artemis.storage.message.OpenWire;
 import io.quorummq.core.limit.Limit;
 import io.quorummq.core.memory.MemoryAlarm;
 import java.util.HashMap;

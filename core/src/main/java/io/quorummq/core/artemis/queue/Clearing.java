@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue;
 
-import io.quorummq.core.artemis.part.KeyValueRecords;
+import io.quorummq.core.artemis.extension.KeyValueRecords;
 import org.apache.activemq.artemis.core.persistence.StorageManager;
 
 /**

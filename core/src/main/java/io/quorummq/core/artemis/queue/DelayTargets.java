@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue;
 
-import io.quorummq.core.artemis.delay.Destinations;
-import io.quorummq.core.artemis.message.MessageMapper;
+import io.quorummq.core.artemis.feature.delay.Destinations;
 import io.quorummq.core.artemis.storage.EnginePagingStore;
+import io.quorummq.core.artemis.storage.message.MessageMapper;
 import io.quorummq.core.message.MessageId;
 import io.quorummq.core.visibility.HiddenTotals;
 import java.util.Optional;

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue;
 
-import io.quorummq.core.artemis.delay.DelayEngine;
-import io.quorummq.core.artemis.gate.PlaceJournal;
-import io.quorummq.core.artemis.message.MessageMapper;
+import io.quorummq.core.artemis.feature.delay.DelayEngine;
+import io.quorummq.core.artemis.queue.gate.PlaceJournal;
+import io.quorummq.core.artemis.storage.message.MessageMapper;
 import io.quorummq.core.visibility.Lease;
 import java.util.ArrayList;
 import java.util.Comparator;

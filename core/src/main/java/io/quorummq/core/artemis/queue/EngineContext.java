@@ -2,10 +2,10 @@
 package io.quorummq.core.artemis.queue;
 
 import io.quorummq.core.FeatureLevel;
-import io.quorummq.core.artemis.deadletter.QueueRules;
-import io.quorummq.core.artemis.lease.LeaseLimits;
-import io.quorummq.core.artemis.part.EnginePart;
-import io.quorummq.core.artemis.tenant.TenantEngine;
+import io.quorummq.core.artemis.extension.EnginePart;
+import io.quorummq.core.artemis.feature.deadletter.QueueRules;
+import io.quorummq.core.artemis.feature.tenant.TenantEngine;
+import io.quorummq.core.artemis.queue.lease.LeaseLimits;
 import io.quorummq.core.memory.MemoryBudget;
 import io.quorummq.core.thread.Alarm;
 import io.quorummq.core.visibility.HiddenTotals;

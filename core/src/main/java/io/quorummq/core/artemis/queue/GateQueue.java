@@ -1,21 +1,21 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue;
 
-import io.quorummq.core.artemis.commit.XaBranches;
-import io.quorummq.core.artemis.convert.Attempts;
-import io.quorummq.core.artemis.deadletter.DeadLetterSource;
-import io.quorummq.core.artemis.deadletter.DeadLetters;
-import io.quorummq.core.artemis.deadletter.QueueRules;
-import io.quorummq.core.artemis.delay.DelayEngine;
-import io.quorummq.core.artemis.gate.Gate;
-import io.quorummq.core.artemis.gate.HiddenMessages;
-import io.quorummq.core.artemis.gate.PlaceJournal;
-import io.quorummq.core.artemis.lease.GivenBack;
-import io.quorummq.core.artemis.lease.Leases;
-import io.quorummq.core.artemis.message.BodySize;
-import io.quorummq.core.artemis.trace.QueueTrace;
-import io.quorummq.core.artemis.trace.TraceEngine;
-import io.quorummq.core.artemis.trace.Traced;
+import io.quorummq.core.artemis.feature.deadletter.DeadLetterSource;
+import io.quorummq.core.artemis.feature.deadletter.DeadLetters;
+import io.quorummq.core.artemis.feature.deadletter.QueueRules;
+import io.quorummq.core.artemis.feature.delay.DelayEngine;
+import io.quorummq.core.artemis.feature.trace.QueueTrace;
+import io.quorummq.core.artemis.feature.trace.TraceEngine;
+import io.quorummq.core.artemis.feature.trace.Traced;
+import io.quorummq.core.artemis.protocol.convert.Attempts;
+import io.quorummq.core.artemis.queue.gate.Gate;
+import io.quorummq.core.artemis.queue.gate.HiddenMessages;
+import io.quorummq.core.artemis.queue.gate.PlaceJournal;
+import io.quorummq.core.artemis.queue.lease.GivenBack;
+import io.quorummq.core.artemis.queue.lease.Leases;
+import io.quorummq.core.artemis.storage.commit.XaBranches;
+import io.quorummq.core.artemis.storage.message.BodySize;
 import io.quorummq.core.visibility.Lease;
 import io.quorummq.core.visibility.VisibilityTable;
 import java.util.ArrayList;

@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue;
 
-import io.quorummq.core.artemis.commit.XaBranches;
-import io.quorummq.core.artemis.delay.BucketQueue;
-import io.quorummq.core.artemis.delay.Buckets;
-import io.quorummq.core.artemis.delay.DelayEngine;
-import io.quorummq.core.artemis.paging.PageCounterOrder;
-import io.quorummq.core.artemis.paging.PagingMemory;
-import io.quorummq.core.artemis.part.InternalQueues;
+import io.quorummq.core.artemis.extension.InternalQueues;
+import io.quorummq.core.artemis.feature.delay.BucketQueue;
+import io.quorummq.core.artemis.feature.delay.Buckets;
+import io.quorummq.core.artemis.feature.delay.DelayEngine;
+import io.quorummq.core.artemis.storage.commit.XaBranches;
+import io.quorummq.core.artemis.storage.paging.PageCounterOrder;
+import io.quorummq.core.artemis.storage.paging.PagingMemory;
 import io.quorummq.core.delay.Wheel;
 import org.apache.activemq.artemis.api.core.Message;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue;
 
-import io.quorummq.core.artemis.message.BodySize;
+import io.quorummq.core.artemis.storage.message.BodySize;
 import io.quorummq.core.queue.BrokerClosedException;
 import java.time.Duration;
 import java.util.ArrayList;

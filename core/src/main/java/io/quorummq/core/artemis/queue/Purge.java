@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue;
 
-import io.quorummq.core.artemis.commit.XaBranches;
-import io.quorummq.core.artemis.delay.DelayEngine;
+import io.quorummq.core.artemis.feature.delay.DelayEngine;
+import io.quorummq.core.artemis.storage.commit.XaBranches;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

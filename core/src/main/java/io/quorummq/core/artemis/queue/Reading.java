@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue;
 
-import io.quorummq.core.artemis.message.BodySize;
-import io.quorummq.core.artemis.message.MessageMapper;
+import io.quorummq.core.artemis.storage.message.BodySize;
+import io.quorummq.core.artemis.storage.message.MessageMapper;
 import io.quorummq.core.message.Delivery;
 import io.quorummq.core.visibility.Lease;
 import org.apache.activemq.artemis.core.server.MessageReference;

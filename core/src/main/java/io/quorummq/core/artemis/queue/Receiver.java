@@ -2,7 +2,7 @@
 package io.quorummq.core.artemis.queue;
 
 import io.quorummq.core.CmqError;
-import io.quorummq.core.artemis.message.BodySize;
+import io.quorummq.core.artemis.storage.message.BodySize;
 import io.quorummq.core.message.Delivery;
 import io.quorummq.core.queue.BrokerClosedException;
 import io.quorummq.core.thread.Unattended;

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue;
 
-import io.quorummq.core.artemis.convert.ClassicDuplicates;
-import io.quorummq.core.artemis.deadletter.DeadLetters;
-import io.quorummq.core.artemis.deadletter.QueueRules;
-import io.quorummq.core.artemis.delay.DelayEngine;
-import io.quorummq.core.artemis.lease.Leases;
-import io.quorummq.core.artemis.message.MessageMapper;
+import io.quorummq.core.artemis.feature.deadletter.DeadLetters;
+import io.quorummq.core.artemis.feature.deadletter.QueueRules;
+import io.quorummq.core.artemis.feature.delay.DelayEngine;
+import io.quorummq.core.artemis.protocol.convert.ClassicDuplicates;
+import io.quorummq.core.artemis.queue.lease.Leases;
+import io.quorummq.core.artemis.storage.message.MessageMapper;
 import io.quorummq.core.visibility.Lease;
 import java.util.List;
 import java.util.concurrent.Callable;

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.queue;
 
-import io.quorummq.core.artemis.deadletter.DeadLetters;
-import io.quorummq.core.artemis.deadletter.QueueRules;
+import io.quorummq.core.artemis.feature.deadletter.DeadLetters;
+import io.quorummq.core.artemis.feature.deadletter.QueueRules;
 import io.quorummq.core.trace.Stage;
 import java.util.ArrayDeque;
 import java.util.Collection;

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.security;
 
-import io.quorummq.core.artemis.convert.ClassicDuplicates;
-import io.quorummq.core.artemis.decode.UnsafeMessages;
+import io.quorummq.core.artemis.protocol.convert.ClassicDuplicates;
+import io.quorummq.core.artemis.protocol.decode.UnsafeMessages;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.Optional;

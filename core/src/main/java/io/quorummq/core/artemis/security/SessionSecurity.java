@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.security;
 
-import io.quorummq.core.artemis.part.PrivateField;
+import io.quorummq.core.artemis.extension.PrivateField;
 import java.lang.invoke.VarHandle;
 import javax.security.auth.Subject;
 import org.apache.activemq.artemis.api.core.SimpleString;

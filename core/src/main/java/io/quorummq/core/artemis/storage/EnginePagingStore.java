@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.storage;
 
-import io.quorummq.core.artemis.paging.LazyMessageList;
-import io.quorummq.core.artemis.paging.PageContent;
-import io.quorummq.core.artemis.paging.PageCounterOrder;
-import io.quorummq.core.artemis.paging.PagedSends;
-import io.quorummq.core.artemis.paging.PagingMemory;
-import io.quorummq.core.artemis.part.InternalQueues;
+import io.quorummq.core.artemis.extension.InternalQueues;
+import io.quorummq.core.artemis.storage.paging.LazyMessageList;
+import io.quorummq.core.artemis.storage.paging.PageContent;
+import io.quorummq.core.artemis.storage.paging.PageCounterOrder;
+import io.quorummq.core.artemis.storage.paging.PagedSends;
+import io.quorummq.core.artemis.storage.paging.PagingMemory;
 import io.quorummq.core.memory.MemoryBudget.Share;
 import java.util.BitSet;
 import java.util.Set;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.storage;
 
-import io.quorummq.core.artemis.paging.PageRecordReader;
+import io.quorummq.core.artemis.storage.paging.PageRecordReader;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.SortedSet;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.storage;
 
-import io.quorummq.core.artemis.part.EnginePart;
+import io.quorummq.core.artemis.extension.EnginePart;
 import io.quorummq.core.memory.MemoryBudget;
 import io.quorummq.core.memory.MemoryBudget.Share;
 import io.quorummq.core.thread.Calls;

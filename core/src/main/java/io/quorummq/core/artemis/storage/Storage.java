@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 package io.quorummq.core.artemis.storage;
 
-import io.quorummq.core.artemis.paging.PagingMemory;
+import io.quorummq.core.artemis.storage.paging.PagingMemory;
 import java.io.File;
 import org.apache.activemq.artemis.core.io.IOCriticalErrorListener;
 import org.apache.activemq.artemis.core.io.SequentialFileFactory;

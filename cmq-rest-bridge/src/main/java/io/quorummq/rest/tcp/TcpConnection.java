@@ -1,0 +1,256 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.rest.tcp;
+
+import io.quorummq.core.CmqException;
+import io.quorummq.core.thread.Unattended;
+import io.quorummq.rest.request.InFlight;
+import io.quorummq.rest.request.Requests;
+import io.quorummq.rest.transport.CmqEndPoint;
+import io.quorummq.rest.transport.ResponseMemory;
+import io.quorummq.rest.transport.RestSettings;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import org.eclipse.jetty.io.AbstractConnection;
+import org.eclipse.jetty.io.Connection;
+import org.eclipse.jetty.util.BufferUtil;
+import org.eclipse.jetty.util.Callback;
+import org.eclipse.jetty.util.IteratingCallback;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A connection that carries the frames of a {@link TcpSession}. A frame consists of two zero bytes, the total length as
+ * a four-byte little-endian integer, and the message. Reading is paused while the client has too many outstanding
+ * requests or does not read its responses.
+ */
+public final class TcpConnection extends AbstractConnection implements Connection.UpgradeTo {
+    private static final int HEAD_BYTES = 6;
+    private static final int LOGIN_BYTES_MAX = 4096;
+    private static final int HELD_BYTES_MAX = 4 << 20;
+
+    /**
+     * A fixed overhead charged for each request in addition to its size, so that the number of small requests is
+     * limited too.
+     */
+    private static final int REQUEST_BYTES = 4096;
+
+    private final CmqEndPoint endPoint;
+    private final InFlight inFlight;
+    private final TcpSession session;
+    private final Bounds bounds;
+    private final ByteBuffer head = ByteBuffer.allocate(HEAD_BYTES).order(ByteOrder.LITTLE_ENDIAN);
+    private final Queue<Outgoing> outgoing = new ConcurrentLinkedQueue<>();
+    private final Writer writer = new Writer();
+    private final AtomicLong held = new AtomicLong();
+    private final AtomicLong reserved = new AtomicLong();
+    private final AtomicInteger unanswered = new AtomicInteger();
+    private final AtomicBoolean isPaused = new AtomicBoolean();
+    private ByteBuffer input = BufferUtil.allocate(8192);
+    private @Nullable ByteBuffer frame;
+
+    /**
+     * The limits that apply to all TCP connections.
+     *
+     * @param heldBytes reading from a connection is paused while its outstanding requests and unread responses take
+     *     this many bytes
+     * @param free the remaining memory for the frames of all connections
+     */
+    public record Bounds(int frameBytes, long heldBytes, AtomicLong free, ResponseMemory responses) {
+        private static final int AROUND_BODIES_BYTES = 64 << 10;
+        private static final int CONNECTIONS_TO_FILL = 8;
+
+        public Bounds(RestSettings settings, ResponseMemory responses) {
+            this(
+                    settings.maxRequestBytes() + AROUND_BODIES_BYTES,
+                    Math.min(HELD_BYTES_MAX, settings.maxBodyMemoryBytes() / CONNECTIONS_TO_FILL),
+                    new AtomicLong(settings.maxBodyMemoryBytes()),
+                    responses);
+        }
+    }
+
+    private record Outgoing(ByteBuffer bytes, Runnable whenGone) {}
+
+    TcpConnection(CmqEndPoint endPoint, Executor executor, Requests requests, TcpLogins logins, Bounds bounds) {
+        super(endPoint, executor);
+        this.endPoint = endPoint;
+        this.inFlight = requests.inFlight();
+        this.bounds = bounds;
+        endPoint.switchedToTcp();
+        this.session = new TcpSession(requests, logins, endPoint.remoteAddress(), message -> send(message, () -> {}));
+    }
+
+    @Override
+    public void onUpgradeTo(ByteBuffer read) {
+        input = BufferUtil.allocate(Math.max(input.capacity(), read.remaining()));
+        BufferUtil.append(input, read);
+    }
+
+    @Override
+    public void onOpen() {
+        super.onOpen();
+        getExecutor().execute(this::onFillable);
+    }
+
+    @Override
+    public void onFillable() {
+        try {
+            while (frame != null || held.get() < bounds.heldBytes) {
+                var filled = input.hasRemaining() ? input.remaining() : endPoint.fill(input);
+                if (filled <= 0) {
+                    if (filled == 0) {
+                        fillInterested();
+                    } else {
+                        close();
+                    }
+                    return;
+                }
+                if (!readOn()) {
+                    return;
+                }
+            }
+            isPaused.set(true);
+            release(0);
+        } catch (IOException | CmqException broken) {
+            endPoint.close(broken);
+        }
+    }
+
+    /** Consumes the available input for one frame, and returns whether reading should continue. */
+    private boolean readOn() throws IOException {
+        var target = frame == null ? head : frame;
+        var count = Math.min(input.remaining(), target.remaining());
+        target.put(input.slice(input.position(), count));
+        input.position(input.position() + count);
+        if (target.hasRemaining()) {
+            return true;
+        }
+        if (frame == null) {
+            frame = announced();
+            return true;
+        }
+        frame = null;
+        // Restart the header deadline, which applies to each frame separately.
+        endPoint.requestBegan();
+        endPoint.requestEnded();
+        perform(target.flip());
+        return session.isLoggedIn();
+    }
+
+    private ByteBuffer announced() throws IOException {
+        var length = head.getInt(2) - HEAD_BYTES;
+        if (head.getShort(0) != 0
+                || length <= 0
+                || length > (session.isLoggedIn() ? bounds.frameBytes : LOGIN_BYTES_MAX)) {
+            throw new IOException("invalid CMQ frame header, with a declared length of " + length + " bytes");
+        }
+        head.clear();
+        if (length > LOGIN_BYTES_MAX) {
+            reserved.addAndGet(length);
+            if (bounds.free.addAndGet(-length) < 0 || !endPoint.isOpen()) {
+                bounds.free.addAndGet(reserved.getAndSet(0));
+                throw new IOException("too many concurrent large requests");
+            }
+        }
+        return ByteBuffer.allocate(length);
+    }
+
+    private void perform(ByteBuffer request) throws IOException {
+        if (inFlight.isDraining()) {
+            // Drop the request without a response, so that the client retries it on another node. In-flight requests
+            // receive their responses before the connection is closed.
+            bounds.free.addAndGet(reserved.getAndSet(0));
+            if (unanswered.get() == 0) {
+                throw new IOException("this node is shutting down");
+            }
+            return;
+        }
+        var cost = request.remaining() + REQUEST_BYTES;
+        var answer = session.answer(request);
+        var memory = reserved.getAndSet(0);
+        held.addAndGet(cost);
+        inFlight.began();
+        unanswered.incrementAndGet();
+        Unattended.whenDone(answer, (message, bug) -> {
+            bounds.free.addAndGet(memory);
+            Runnable end = () -> {
+                var isLast = unanswered.decrementAndGet() == 0;
+                inFlight.ended();
+                release(cost);
+                if (bug != null || !session.isLoggedIn() || (isLast && inFlight.isDraining())) {
+                    close();
+                }
+            };
+            if (bug == null) {
+                send(message, end);
+            } else {
+                end.run();
+                throw new IllegalStateException("a request failed without producing a response", bug);
+            }
+        });
+    }
+
+    private void send(byte[] message, Runnable whenGone) {
+        var length = HEAD_BYTES + message.length;
+        // A small receive request can produce a megabyte of response. When memory runs out, close the connections that
+        // are behind with reading.
+        var isShort = bounds.free.addAndGet(-length) < 0;
+        if (held.getAndAdd(length) > HELD_BYTES_MAX && isShort) {
+            close();
+        }
+        var bytes = ByteBuffer.allocate(length)
+                .order(ByteOrder.LITTLE_ENDIAN)
+                .putShort((short) 0)
+                .putInt(length)
+                .put(message)
+                .flip();
+        var written = bounds.responses.add(endPoint, length);
+        outgoing.add(new Outgoing(bytes, () -> {
+            written.run();
+            bounds.free.addAndGet(length);
+            release(length);
+            whenGone.run();
+        }));
+        writer.iterate();
+    }
+
+    private void release(long bytes) {
+        if (held.addAndGet(-bytes) < bounds.heldBytes && isPaused.compareAndSet(true, false) && endPoint.isOpen()) {
+            getExecutor().execute(this::onFillable);
+        }
+    }
+
+    @Override
+    public void onClose(@Nullable Throwable cause) {
+        super.onClose(cause);
+        bounds.free.addAndGet(reserved.getAndSet(0));
+        session.closed();
+    }
+
+    /** Writes frames sequentially. It continues after a failure, so that the memory of every frame is released. */
+    private final class Writer extends IteratingCallback {
+        @Override
+        protected IteratingCallback.Action process() {
+            var next = outgoing.poll();
+            if (next == null) {
+                return IteratingCallback.Action.IDLE;
+            }
+            Runnable gone = () -> {
+                next.whenGone.run();
+                succeeded();
+            };
+            endPoint.write(
+                    Callback.from(gone, failure -> {
+                        endPoint.close(failure);
+                        gone.run();
+                    }),
+                    next.bytes);
+            return IteratingCallback.Action.SCHEDULED;
+        }
+    }
+}

@@ -1,0 +1,20 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.rest.transport;
+
+/**
+ * Thrown when an endpoint cannot be opened because its port is in use, its IP address is not local, or its key store
+ * cannot be loaded.
+ */
+public final class EndpointException extends RuntimeException {
+    private final Endpoint endpoint;
+
+    public EndpointException(Endpoint endpoint, String reason, Throwable cause) {
+        super("cannot listen on " + endpoint.host() + ":" + endpoint.port() + ": " + reason, cause);
+        this.endpoint = endpoint;
+    }
+
+    /** Returns the endpoint that could not be opened. */
+    public Endpoint endpoint() {
+        return endpoint;
+    }
+}

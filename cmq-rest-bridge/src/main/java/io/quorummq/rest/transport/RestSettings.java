@@ -1,0 +1,145 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.rest.transport;
+
+import io.quorummq.core.ConfigurationException;
+import io.quorummq.core.Limits;
+import io.quorummq.core.PluginProperties;
+import io.quorummq.core.memory.MemoryBudget;
+import io.quorummq.core.memory.MemoryBudget.Share;
+import io.quorummq.rest.CmqBridge;
+import io.quorummq.rest.push.PushSettings;
+import io.quorummq.rest.request.RequestSettings;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+
+/**
+ * The settings of the CMQ HTTP API.
+ *
+ * @param endpoints the endpoints to listen on
+ * @param tcpPort a dedicated port for the TCP protocol, on the host of the first endpoint; all endpoints without
+ *     TLS also serve that protocol
+ * @param keyStore the PKCS12 file with the certificate for the TLS endpoints
+ * @param maxConnections the maximum number of connections; further connections wait to be accepted
+ * @param maxThreads the maximum number of threads that process requests; a long poll does not occupy a thread
+ * @param maxHeaderBytes the maximum size of the request line and headers, including the parameters of a GET request
+ * @param maxRequestBytes the maximum size of a request body
+ * @param maxBodyMemoryBytes the maximum total size of all request bodies held in memory
+ * @param maxResponseMemoryBytes the maximum total size of all responses that clients have not read yet
+ * @param idleTimeout how long a connection may be idle during or between requests; longer than the longest poll
+ * @param requestTimeout the time allowed for receiving a request body, and for sending each megabyte of a response
+ * @param timestampWindow the maximum difference between a request's Timestamp and this node's clock
+ * @param gatewayErrors whether to format errors as Tencent's API gateway does, with code 4000 and the actual code
+ *     in the message
+ * @param requests the request settings that are independent of HTTP
+ * @param push the settings for outbound requests to subscription endpoints
+ * @param limits the limits of the CMQ API
+ */
+public record RestSettings(
+        List<Endpoint> endpoints,
+        OptionalInt tcpPort,
+        Optional<Path> keyStore,
+        Optional<String> keyStorePassword,
+        int maxConnections,
+        int maxThreads,
+        int maxHeaderBytes,
+        int maxRequestBytes,
+        long maxBodyMemoryBytes,
+        long maxResponseMemoryBytes,
+        Duration idleTimeout,
+        Duration requestTimeout,
+        Duration timestampWindow,
+        boolean gatewayErrors,
+        RequestSettings requests,
+        PushSettings push,
+        Limits limits) {
+    /** The measured heap usage of a long poll and its connection. An idle connection uses a third of this. */
+    private static final int LONG_POLL_BYTES = 14_000;
+
+    private static final int LONG_POLLS_MAX = 20_000;
+    private static final long BODY_MEMORY_BYTES_MIN = 16 << 20;
+    private static final long BODY_MEMORY_BYTES_MAX = 64 << 20;
+
+    /** Copies the endpoint list, and rejects a TLS endpoint without a key store. */
+    public RestSettings {
+        endpoints = List.copyOf(endpoints);
+        if (endpoints.stream().anyMatch(Endpoint::tls) && (keyStore.isEmpty() || keyStorePassword.isEmpty())) {
+            throw new ConfigurationException(
+                    "an HTTPS endpoint needs 'key-store' and 'key-store-password' of " + CmqBridge.class.getName());
+        }
+    }
+
+    /** Reads the properties and derives the defaults from the budget; rejects unknown keys and values out of range. */
+    public static RestSettings of(Map<String, String> properties, MemoryBudget budget) {
+        var read = new PluginProperties(CmqBridge.class, properties);
+        var defaults = Limits.DEFAULT;
+        var longPolls = (int) Math.min(LONG_POLLS_MAX, budget.count(Share.CONNECTIONS, LONG_POLL_BYTES));
+        var requestBytes = read.integer("max-request-bytes", 1 << 20, 1024, 1 << 26);
+        var bodyMemory =
+                Math.max(Math.max(BODY_MEMORY_BYTES_MIN, 2L * requestBytes), budget.bytes(Share.REQUEST_BODIES));
+        var settings = new RestSettings(
+                endpoints(read),
+                read.text("tcp-port").isPresent()
+                        ? OptionalInt.of(read.integer("tcp-port", 0, 1, 65_535))
+                        : OptionalInt.empty(),
+                read.text("key-store").map(Path::of),
+                read.text("key-store-password"),
+                read.integer("max-connections", longPolls + longPolls / 2, 1, 1_000_000),
+                read.integer("max-threads", 64, 8, 1000),
+                read.integer("max-header-bytes", 65_536, 1024, 1 << 20),
+                requestBytes,
+                read.number(
+                        "max-body-memory-bytes",
+                        Math.min(bodyMemory, BODY_MEMORY_BYTES_MAX),
+                        1 << 20,
+                        Integer.MAX_VALUE),
+                read.number("max-response-memory-bytes", budget.bytes(Share.RESPONSES), 1 << 20, 1L << 40),
+                read.seconds("idle-timeout-seconds", Duration.ofSeconds(60), 40, 3600),
+                read.seconds("request-timeout-seconds", Duration.ofSeconds(30), 1, 3600),
+                read.seconds("timestamp-window-seconds", Duration.ofSeconds(7200), 1, 100_000_000),
+                read.isTrue("gateway-errors", false),
+                new RequestSettings(
+                        read.list("advertised-addresses"),
+                        read.integer("max-long-polls", longPolls, 1, 1_000_000),
+                        read.integer("max-waiting-requests", Math.max(1, longPolls / 2), 1, 1_000_000),
+                        read.seconds("leader-wait-seconds", Duration.ofSeconds(8), 0, 30)),
+                PushSettings.of(read),
+                new Limits(
+                        read.integer("max-queues", defaults.queues(), 1, 100_000),
+                        defaults.batchMessages(),
+                        defaults.batchBytes(),
+                        read.integer(
+                                "max-message-bytes",
+                                defaults.messageBytes(),
+                                Limits.MESSAGE_BYTES_MIN,
+                                defaults.messageBytes()),
+                        read.seconds("max-delay-seconds", defaults.delay(), 0, Integer.MAX_VALUE),
+                        defaults.deadLetterSources(),
+                        read.isTrue("strict-names", defaults.strictNames())));
+        read.refuseUnknown();
+        return settings;
+    }
+
+    /** Returns the plain HTTP endpoint, the HTTPS endpoint if configured, and any additional endpoints. */
+    private static List<Endpoint> endpoints(PluginProperties read) {
+        var host = read.text("host").orElse("127.0.0.1");
+        var endpoints = new ArrayList<Endpoint>();
+        endpoints.add(new Endpoint(false, host, read.integer("port", 8080, 0, 65_535)));
+        if (read.text("https-port").isPresent()) {
+            endpoints.add(new Endpoint(true, host, read.integer("https-port", 0, 0, 65_535)));
+        }
+        for (var text : read.list("endpoints")) {
+            try {
+                endpoints.add(Endpoint.parse(text));
+            } catch (IllegalArgumentException e) {
+                throw new ConfigurationException(
+                        read.refusal("endpoints", text, "host:port, http://host:port or https://host:port"), e);
+            }
+        }
+        return endpoints;
+    }
+}

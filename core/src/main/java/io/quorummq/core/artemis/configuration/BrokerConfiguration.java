@@ -1,0 +1,356 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.configuration;
+
+import io.quorummq.core.ConfigurationException;
+import io.quorummq.core.artemis.PluginSettings;
+import io.quorummq.core.artemis.QueuePlugin;
+import io.quorummq.core.artemis.security.Permissions;
+import io.quorummq.core.artemis.storage.DiskLimit;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.activemq.artemis.api.core.TransportConfiguration;
+import org.apache.activemq.artemis.core.config.Configuration;
+import org.apache.activemq.artemis.core.config.MetricsConfiguration;
+import org.apache.activemq.artemis.core.config.impl.FileConfiguration;
+import org.apache.activemq.artemis.core.config.impl.LegacyJMSConfiguration;
+import org.apache.activemq.artemis.core.remoting.impl.netty.NettyAcceptorFactory;
+import org.apache.activemq.artemis.core.remoting.impl.netty.TransportConstants;
+
+/**
+ * A parsed {@code broker.xml}. This is a standard Artemis file whose {@code <broker-plugin>} elements also carry
+ * QuorumMQ's settings. Placeholders ({@code ${name:default}}) are resolved from system properties, and
+ * {@link BrokerProperties} override the file.
+ */
+public final class BrokerConfiguration {
+    /** The name of the only acceptor in a {@link #secluded()} configuration. */
+    public static final String SECLUDED = "secluded";
+
+    /** Matches the code at the start of an Artemis error message. */
+    private static final Pattern CODE = Pattern.compile("^AMQ\\d+: ");
+    /** Matches Artemis' error for an invalid size, which does not explain the expected format. */
+    private static final Pattern NO_SIZE = Pattern.compile("^Failed to parse long value from (.*)$");
+
+    private final BrokerXml xml;
+    private final BrokerProperties properties;
+    private final Path home;
+    private final Configuration artemis;
+    private final List<PluginSettings> ours;
+    private final List<String> ignoredProtocols;
+    private final List<Finding> propertyFindings;
+
+    private BrokerConfiguration(
+            BrokerXml xml,
+            BrokerProperties properties,
+            Path home,
+            Configuration artemis,
+            List<PluginSettings> ours,
+            List<String> ignoredProtocols,
+            List<Finding> propertyFindings) {
+        this.xml = xml;
+        this.properties = properties;
+        this.home = home;
+        this.artemis = artemis;
+        this.ours = List.copyOf(ours);
+        this.ignoredProtocols = List.copyOf(ignoredProtocols);
+        this.propertyFindings = List.copyOf(propertyFindings);
+    }
+
+    /**
+     * Reads the configuration file. Relative directories are resolved against {@code home}.
+     *
+     * @throws ConfigurationException if the file is missing, violates Artemis' schema, names a plugin that cannot
+     *     be loaded, or uses an unsupported setting
+     */
+    public static BrokerConfiguration read(Path file, Path home) {
+        var xml = BrokerXml.read(file, home);
+        xml.faults().stream().findFirst().ifPresent(fault -> {
+            throw new ConfigurationException(fault.toString());
+        });
+        xml.passOver();
+        var properties = BrokerProperties.beside(file, home);
+        properties.faults().stream().findFirst().ifPresent(fault -> {
+            throw new ConfigurationException(fault);
+        });
+        try {
+            return of(xml, properties, home);
+        } catch (ConfigurationException e) {
+            throw new ConfigurationException(file + ": " + e.getMessage(), e);
+        }
+    }
+
+    /**
+     * Returns a fresh copy of the configuration as it was originally read, ignoring later changes to the file. A copy
+     * is needed because an engine modifies the configuration that it is given.
+     */
+    public BrokerConfiguration again() {
+        return of(xml, properties, home);
+    }
+
+    /**
+     * Builds a configuration from the parsed files. Errors thrown here include neither the file name nor the line
+     * number.
+     */
+    static BrokerConfiguration of(BrokerXml xml, BrokerProperties properties, Path home) {
+        var artemis = new FileConfiguration();
+        parse(xml, artemis);
+        var propertyFindings = properties.applyTo(artemis);
+        var ours = new ArrayList<PluginSettings>();
+        for (var plugin : List.copyOf(artemis.getBrokerPlugins())) {
+            if (plugin instanceof PluginSettings settings) {
+                ours.add(settings);
+                artemis.unRegisterBrokerPlugin(plugin);
+            }
+        }
+        settle(artemis, home);
+        new KeyStorePlaces(home).settle(artemis);
+        UsualSettings.after(artemis);
+        var ignoredProtocols = AcceptorProtocols.ofThisInstallation().settle(artemis);
+        if (ours.isEmpty()) {
+            AcceptorPlaces.ofThisProcess().applyTo(artemis);
+        }
+        return new BrokerConfiguration(xml, properties, home, artemis, ours, ignoredProtocols, propertyFindings);
+    }
+
+    /**
+     * Parses the XML into the Artemis configuration. Synchronized because DOM nodes cache the last accessed position,
+     * so even reading them is not thread-safe.
+     */
+    private static synchronized void parse(BrokerXml xml, FileConfiguration artemis) {
+        var core = xml.core();
+        var hasDiskShare = core.getElementsByTagName("max-disk-usage").getLength() > 0;
+        UsualSettings.before(artemis, hasDiskShare);
+        try {
+            var url = xml.file().toUri().toURL();
+            artemis.parse(core, url);
+            if (xml.jms().isPresent()) {
+                new LegacyJMSConfiguration(artemis).parse(xml.jms().get(), url);
+            }
+        } catch (Exception e) {
+            throw new ConfigurationException(culprit(e, plugins(xml)) + firstLine(e), e);
+        }
+    }
+
+    private static List<String> plugins(BrokerXml xml) {
+        return xml.elements("broker-plugin").stream()
+                .map(plugin -> plugin.getAttribute("class-name"))
+                .toList();
+    }
+
+    /** Returns an error prefix that names the plugin that threw the exception, or an empty string if no plugin did. */
+    private static String culprit(Throwable failure, List<String> plugins) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            for (var frame : cause.getStackTrace()) {
+                if (plugins.contains(frame.getClassName())) {
+                    return "broker-plugin " + frame.getClassName() + ": ";
+                }
+            }
+        }
+        return "";
+    }
+
+    private static void settle(Configuration artemis, Path home) {
+        artemis.setJournalDirectory(below(home, artemis.getJournalDirectory()));
+        artemis.setBindingsDirectory(below(home, artemis.getBindingsDirectory()));
+        artemis.setPagingDirectory(below(home, artemis.getPagingDirectory()));
+        artemis.setLargeMessagesDirectory(below(home, artemis.getLargeMessagesDirectory()));
+    }
+
+    private static String below(Path home, String directory) {
+        return home.resolve(directory).normalize().toAbsolutePath().toString();
+    }
+
+    /**
+     * Returns the properties of the {@code <broker-plugin>} element with the same class as the given plugin, or the
+     * plugin's defaults if the file has no such element.
+     */
+    public Map<String, String> pluginSettings(PluginSettings plugin) {
+        return ours.stream()
+                .filter(plugin.getClass()::isInstance)
+                .findFirst()
+                .map(PluginSettings::properties)
+                .orElseGet(plugin::usualProperties);
+    }
+
+    /**
+     * Returns whether this is a plain Artemis file without QuorumMQ's plugin elements. Command-line host and port
+     * overrides apply to all acceptors of such a file.
+     */
+    public boolean isOfArtemisAlone() {
+        return ours.isEmpty();
+    }
+
+    /** Returns warnings for the operator about problems that do not prevent startup. */
+    public List<String> warnings() {
+        var warnings = new ArrayList<>(ignoredProtocols);
+        if (!xml.passedOver().isEmpty()) {
+            warnings.add("ignored settings (run 'quorummq check' for details): "
+                    + xml.passedOver().stream()
+                            .map(note -> note.element().getTagName())
+                            .collect(Collectors.joining(", ")));
+        }
+        return warnings;
+    }
+
+    /** Describes the protocols that acceptors list but do not serve. */
+    public List<String> ignoredProtocols() {
+        return ignoredProtocols;
+    }
+
+    /** Returns the settings that have no effect or do not work as written. This opens the acceptors' key stores. */
+    public List<Finding> findings() {
+        return Stream.of(
+                        propertyFindings,
+                        SystemPropertyOverrides.findings(artemis),
+                        SecurityReview.of(artemis, xml, properties))
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    /** Returns one probe per acceptor, for testing whether the acceptor can be opened. */
+    public List<AcceptorProbe> acceptorProbes() {
+        return artemis.getAcceptorConfigurations().stream()
+                .map(AcceptorProbe::new)
+                .toList();
+    }
+
+    /** Returns, as text, the entries of {@code broker.properties} that must be the same on all nodes of a cluster. */
+    public String clusterWideProperties() {
+        return properties.clusterWide();
+    }
+
+    /** Returns whether the file has {@code <security-settings>}. Without them, every credential has all permissions. */
+    public boolean hasPermissions() {
+        return Permissions.areSetIn(artemis);
+    }
+
+    /** Returns the file that this configuration was read from. */
+    public Path file() {
+        return xml.file();
+    }
+
+    /** Returns the files that the configuration file includes. */
+    public List<Path> included() {
+        return xml.included();
+    }
+
+    /**
+     * Adapts this configuration for an engine that only this process uses, and returns it. Removes the plugins and all
+     * connections to other brokers, and replaces the acceptors with a single one on a free loopback port.
+     */
+    public BrokerConfiguration secluded() {
+        List.copyOf(artemis.getBrokerPlugins()).forEach(artemis::unRegisterBrokerPlugin);
+        artemis.setBridgeConfigurations(new ArrayList<>())
+                .setConnectorServiceConfigurations(new ArrayList<>())
+                .clearAMQPConnectionConfigurations()
+                .setMetricsConfiguration(new MetricsConfiguration())
+                .setJMXManagementEnabled(false)
+                .setCriticalAnalyzer(false);
+        artemis.getFederationConfigurations().clear();
+        artemis.getLockCoordinatorConfigurations().clear();
+        artemis.clearAcceptorConfigurations();
+        artemis.addAcceptorConfiguration(new TransportConfiguration(
+                NettyAcceptorFactory.class.getName(),
+                new HashMap<>(Map.of(
+                        TransportConstants.HOST_PROP_NAME,
+                        "127.0.0.1",
+                        TransportConstants.PORT_PROP_NAME,
+                        0,
+                        TransportConstants.PROTOCOLS_PROP_NAME,
+                        "CORE,AMQP")),
+                SECLUDED));
+        return this;
+    }
+
+    /**
+     * Returns the free disk space, in bytes, below which sends are rejected regardless of the disk usage percentage
+     * that the file allows.
+     */
+    public long minDiskFreeBytes() {
+        return artemis.getMinDiskFree() > 0 ? artemis.getMinDiskFree() : UsualSettings.MIN_DISK_FREE_BYTES;
+    }
+
+    /**
+     * Returns the free space below which sends are rejected on a disk of the given size, taking {@code max-disk-usage}
+     * into account.
+     */
+    public long requiredFreeBytes(long diskBytes) {
+        return Math.max(minDiskFreeBytes(), DiskLimit.of(artemis).requiredFreeBytes(diskBytes));
+    }
+
+    /** Returns the size of each message journal file, in bytes. */
+    public long journalFileBytes() {
+        return artemis.getJournalFileSize();
+    }
+
+    /**
+     * Checks for problems that would prevent the engine from starting, before anything is opened.
+     *
+     * @throws ConfigurationException if an acceptor or a property of {@link QueuePlugin} is invalid
+     */
+    public void requireUsable() {
+        new AcceptorChecks(this).requireUsable();
+        EngineSettings.of(pluginSettings(new QueuePlugin()));
+    }
+
+    /** Returns the endpoints that the engine will open, one for each acceptor that listens on a port. */
+    public List<Acceptor> acceptors() {
+        return artemis.getAcceptorConfigurations().stream()
+                .filter(acceptor -> acceptor.getParams().containsKey(TransportConstants.PORT_PROP_NAME))
+                .map(BrokerConfiguration::acceptor)
+                .toList();
+    }
+
+    /** Returns the endpoints that serve the given protocol, such as {@code STOMP}. */
+    public List<Acceptor> acceptorsOf(String protocol) {
+        return artemis.getAcceptorConfigurations().stream()
+                .filter(acceptor -> acceptor.getParams().containsKey(TransportConstants.PORT_PROP_NAME))
+                .filter(acceptor -> AcceptorProtocols.serves(acceptor, protocol))
+                .map(BrokerConfiguration::acceptor)
+                .toList();
+    }
+
+    private static Acceptor acceptor(TransportConfiguration configuration) {
+        var params = configuration.getParams();
+        return new Acceptor(
+                configuration.getName(),
+                String.valueOf(params.getOrDefault(TransportConstants.HOST_PROP_NAME, "localhost")),
+                Integer.parseInt(String.valueOf(params.get(TransportConstants.PORT_PROP_NAME))),
+                Boolean.parseBoolean(String.valueOf(params.get(TransportConstants.SSL_ENABLED_PROP_NAME))),
+                "AMQP".equals(configuration.getCombinedParams().get(TransportConstants.PROTOCOLS_PROP_NAME)));
+    }
+
+    public Configuration artemis() {
+        return artemis;
+    }
+
+    private static String firstLine(Throwable failure) {
+        var cause = failure;
+        while (cause.getCause() != null) {
+            cause = cause.getCause();
+        }
+        var text = cause instanceof ClassNotFoundException
+                ? "class " + cause.getMessage() + " was not found; put its jar into lib/ in the instance directory"
+                : cause.getMessage();
+        if (text == null || text.isBlank()) {
+            return cause.getClass().getSimpleName();
+        }
+        var line = CODE.matcher(text.lines().findFirst().orElse(text)).replaceFirst("");
+        return NO_SIZE.matcher(line)
+                .replaceFirst("'$1' is not a valid size; allowed: a number of bytes with an optional suffix K, M or"
+                        + " G, such as 10M");
+    }
+
+    /**
+     * An endpoint that JMS and AMQP clients connect to.
+     *
+     * @param isTls whether connections are encrypted with TLS
+     * @param isAmqpAlone whether the endpoint serves only AMQP, and therefore not the Artemis core client
+     */
+    public record Acceptor(String name, String host, int port, boolean isTls, boolean isAmqpAlone) {}
+}

@@ -1,6 +1,0 @@
-/* SPDX-License-Identifier: Apache-2.0 */
-/** Rules for which messages JMS and AMQP consumers receive. */
-@NullMarked
-package io.quorummq.core.artemis.consumer;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,339 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.engine;
+
+import io.quorummq.core.ConfigurationException;
+import io.quorummq.core.FeatureLevel;
+import io.quorummq.core.artemis.configuration.AcceptorChecks;
+import io.quorummq.core.artemis.configuration.BrokerConfiguration;
+import io.quorummq.core.artemis.configuration.EngineSettings;
+import io.quorummq.core.artemis.configuration.OpenWireDefaults;
+import io.quorummq.core.artemis.extension.EnginePart;
+import io.quorummq.core.artemis.feature.delay.DelayEngine;
+import io.quorummq.core.artemis.feature.half.HalfEngine;
+import io.quorummq.core.artemis.feature.management.ManagementEngine;
+import io.quorummq.core.artemis.feature.push.PushQueues;
+import io.quorummq.core.artemis.feature.rewind.RewindEngine;
+import io.quorummq.core.artemis.feature.tenant.TenantEngine;
+import io.quorummq.core.artemis.feature.topic.TopicEngine;
+import io.quorummq.core.artemis.feature.trace.TraceEngine;
+import io.quorummq.core.artemis.limit.LimitEngine;
+import io.quorummq.core.artemis.limit.OpenWireErrors;
+import io.quorummq.core.artemis.limit.state.ClientStateLimits;
+import io.quorummq.core.artemis.protocol.amqp.AmqpConnections;
+import io.quorummq.core.artemis.protocol.cmq.ArtemisBroker;
+import io.quorummq.core.artemis.protocol.decode.UnsafeCorePackets;
+import io.quorummq.core.artemis.protocol.decode.UnsafeMessages;
+import io.quorummq.core.artemis.protocol.flow.IncomingFlow;
+import io.quorummq.core.artemis.protocol.mqtt.MqttEngine;
+import io.quorummq.core.artemis.protocol.selector.CoreSelectors;
+import io.quorummq.core.artemis.protocol.selector.SelectorDepth;
+import io.quorummq.core.artemis.protocol.stomp.StompConnections;
+import io.quorummq.core.artemis.queue.DelayTargets;
+import io.quorummq.core.artemis.queue.EngineContext;
+import io.quorummq.core.artemis.queue.catalog.CaseConflicts;
+import io.quorummq.core.artemis.queue.catalog.CreationTimes;
+import io.quorummq.core.artemis.queue.catalog.DeletedTemporaryQueues;
+import io.quorummq.core.artemis.queue.catalog.DeletionRules;
+import io.quorummq.core.artemis.queue.catalog.OwnQueueRules;
+import io.quorummq.core.artemis.queue.catalog.QueueRecords;
+import io.quorummq.core.artemis.queue.catalog.SharedAddresses;
+import io.quorummq.core.artemis.queue.catalog.Spellings;
+import io.quorummq.core.artemis.queue.consumer.BrowserRules;
+import io.quorummq.core.artemis.queue.consumer.Refusals;
+import io.quorummq.core.artemis.queue.send.CommittedSends;
+import io.quorummq.core.artemis.queue.send.FederatedMessages;
+import io.quorummq.core.artemis.queue.send.MemoryAlarmRule;
+import io.quorummq.core.artemis.queue.send.SendLimits;
+import io.quorummq.core.artemis.queue.send.SenderRules;
+import io.quorummq.core.artemis.security.AcceptorSecurity;
+import io.quorummq.core.artemis.security.CallerPermissions;
+import io.quorummq.core.artemis.security.CredentialSecurityManager;
+import io.quorummq.core.artemis.security.OpenConnections;
+import io.quorummq.core.artemis.security.Permissions;
+import io.quorummq.core.artemis.security.SessionlessQueues;
+import io.quorummq.core.artemis.storage.PageTransactionCleaner;
+import io.quorummq.core.artemis.storage.Storage;
+import io.quorummq.core.artemis.storage.message.BodySize;
+import io.quorummq.core.credential.Credentials;
+import io.quorummq.core.memory.MemoryAlarm;
+import io.quorummq.core.push.PushListener;
+import io.quorummq.core.queue.Broker;
+import java.net.BindException;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import org.apache.activemq.artemis.core.remoting.impl.netty.NettyAcceptor;
+import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerBasePlugin;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The embedded Artemis engine, which runs while this node is the leader. An instance is started once and closed once.
+ * It serves JMS and AMQP clients directly, and CMQ callers through {@link #broker()}.
+ */
+public final class EmbeddedArtemis implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(EmbeddedArtemis.class);
+
+    private final BrokerConfiguration configuration;
+    private final EngineSettings settings;
+    private final MemoryAlarm alarm;
+    private final SendLimits sendLimits;
+    private final IncomingFlow incomingFlow;
+    private final EngineContext context;
+    private final Credentials credentials;
+    private final CredentialSecurityManager security;
+    private final EngineServer server;
+    private volatile @Nullable ArtemisBroker broker;
+
+    /**
+     * Creates an engine without starting it.
+     *
+     * @param clock the cluster clock, used for leases, delays and retention
+     * @param random the source of receipt handles, salts and internal passwords
+     * @param level the feature level of the cluster, which determines what may be stored
+     */
+    public EmbeddedArtemis(
+            BrokerConfiguration configuration,
+            EngineSettings settings,
+            MemoryAlarm alarm,
+            Storage storage,
+            Credentials credentials,
+            InstantSource clock,
+            SecureRandom random,
+            FeatureLevel level) {
+        this.configuration = configuration;
+        this.settings = settings;
+        this.alarm = alarm;
+        this.sendLimits = settings.sendLimits(new MemoryAlarmRule(alarm, System::nanoTime));
+        this.incomingFlow = new IncomingFlow(settings.budget(), alarm, System::nanoTime);
+        this.credentials = credentials;
+        this.context = new EngineContext(settings.leaseLimits(), settings.budget(), clock, random, level);
+        new AcceptorSecurity(random).applyTo(configuration.artemis(), credentials.haveHashes());
+        OpenWireDefaults.applyTo(configuration.artemis());
+        this.security = new CredentialSecurityManager(
+                credentials, new Permissions(configuration.artemis(), this::server), clock, random);
+        configuration.artemis().getIncomingInterceptorClassNames().add(CoreSelectors.class.getName());
+        this.server = new EngineServer(configuration.artemis(), security, storage, context);
+        context.parts(parts());
+    }
+
+    /** Creates the engine's parts. The order matters: each part is invoked after those listed before it. */
+    private List<EnginePart> parts() {
+        var queues = context.queues();
+        var permissions = new CallerPermissions(server, security);
+        var creationTimes = new CreationTimes(server);
+        var limits = new LimitEngine(server, settings.limits(), alarm, context.clock());
+        var tenants = new TenantEngine(server, security.owners(), context.totals(), limits.queues());
+        var topics = new TopicEngine(server, context, sendLimits, tenants);
+        return List.of(
+                limits,
+                tenants,
+                creationTimes,
+                new Spellings(server, queues),
+                new CaseConflicts(server, queues, context.level()),
+                new QueueRecords(server, queues, creationTimes),
+                new LeaseLoader(queues),
+                new RewindEngine(server, context, settings.rewindDiskMax()),
+                new TraceEngine(server, server::traceFiles, topics.traced(), settings.trace(), context.clock()),
+                new DelayEngine(server, new DelayTargets(context), settings.delayedBytesMax(), context.clock()),
+                topics,
+                new PushQueues(server, context, settings.pushedBytesMax(), settings.ageScan()),
+                new PageTransactionCleaner(server, context.budget()),
+                new HalfEngine(server, context, sendLimits, server.answers(), permissions::mayManageItsTenant),
+                new ManagementEngine(server, context, permissions, sendLimits, System::nanoTime),
+                new MqttEngine(server, context, security, credentials, incomingFlow.frameBytesMax()),
+                new ClientStateLimits(server, context.budget()),
+                new AgeScan(server, queues, settings.ageScan()));
+    }
+
+    /**
+     * Returns the plugins that enforce rules on clients independently of the engine's parts. A message passes through
+     * these plugins before the parts route it.
+     */
+    private List<ActiveMQServerBasePlugin> rules(UnsafeMessages unsafe) {
+        return List.of(
+                unsafe,
+                new UnsafeCorePackets(),
+                new SelectorDepth(),
+                new SenderRules(server, context.queues(), sendLimits, context.totals(), context.clock()),
+                server.repeatedSends(),
+                server.branches(),
+                server.owners(),
+                server.returning(),
+                new BrowserRules(),
+                new BodySize(context.budget()),
+                new DeletedTemporaryQueues(),
+                new DeletionRules(server),
+                new OwnQueueRules(),
+                server.unreadable(),
+                server.requestIds(),
+                new SharedAddresses(),
+                new CommittedSends(),
+                new FederatedMessages(server),
+                incomingFlow,
+                new StompConnections(
+                        context.part(LimitEngine.class), incomingFlow.frameBytesMax(), sendLimits::storesAsSent),
+                new AmqpConnections(
+                        Refusals::refuse,
+                        settings.readCoalescing(),
+                        server.admission()::ratesOf,
+                        context.part(LimitEngine.class),
+                        context.budget()));
+    }
+
+    /**
+     * Loads the stored state and opens the acceptors. Returns when clients can connect.
+     *
+     * @throws ConfigurationException if a port is in use or a configured component cannot be loaded
+     */
+    public void start() {
+        var acceptors = new AcceptorChecks(configuration);
+        acceptors.requireUsable();
+        var failure = new AtomicReference<Throwable>();
+        server.registerActivationFailureListener(failure::set);
+        server.getServiceRegistry().addIncomingInterceptor(server.returning());
+        server.getServiceRegistry().addIncomingInterceptor(new SessionlessQueues());
+        server.getServiceRegistry().addIncomingInterceptor(incomingFlow);
+        var unsafe = new UnsafeMessages(new BodySize(context.budget()).convertedBytesMax());
+        server.getServiceRegistry().addIncomingInterceptor(unsafe);
+        server.openWireClients().interceptor(unsafe).ifPresent(server.getServiceRegistry()::addIncomingInterceptor);
+        OpenWireErrors.interceptor().ifPresent(server.getServiceRegistry()::addOutgoingInterceptor);
+        server.registerBrokerPlugins(rules(unsafe));
+        context.parts().forEach(part -> server.registerBrokerPlugins(part.plugins()));
+        try {
+            startListeningLast();
+        } catch (Exception e) {
+            failure.compareAndSet(null, e);
+        }
+        var failed = failure.get();
+        if (failed != null) {
+            close();
+            throw refusal(failed);
+        }
+        try {
+            acceptors.requireOpen(server.getRemotingService());
+            context.parts().forEach(EnginePart::start);
+        } catch (RuntimeException e) {
+            close();
+            throw e;
+        }
+        broker = new ArtemisBroker(
+                server, context, security, sendLimits, server.repeatedSends(), server.answers(), credentials);
+    }
+
+    private void startListeningLast() throws Exception {
+        var low = LowDescriptors.hold();
+        try (var early = server.earlyClients()) {
+            early.listen(configuration.artemis().getAcceptorConfigurations());
+            server.start();
+            if (server.isActive()) {
+                early.handTo(server.getRemotingService());
+            }
+        } finally {
+            low.close();
+        }
+    }
+
+    /** Returns the broker interface that the CMQ API uses. Must be called after {@link #start()}. */
+    public Broker broker() {
+        var loaded = broker;
+        if (loaded == null) {
+            throw new IllegalStateException("the engine has not been started");
+        }
+        return loaded;
+    }
+
+    /**
+     * Delivers messages destined for HTTP endpoints to the listener until this engine stops. Must be called after
+     * {@link #start()}.
+     */
+    public void pushTo(PushListener pusher) {
+        context.part(PushQueues.class).pushTo(pusher);
+    }
+
+    /**
+     * Processes the delays, leases and retention periods that expired because the clock was advanced, and returns when
+     * done.
+     */
+    public void catchUp() {
+        new SkippedTime(context).catchUp();
+    }
+
+    /** Returns whether clients can connect. */
+    public boolean isActive() {
+        return server.isActive();
+    }
+
+    /**
+     * Returns the port that an acceptor is bound to, even if the operating system chose it.
+     *
+     * @throws IllegalArgumentException if no acceptor with this name listens on a port
+     */
+    public int port(String acceptor) {
+        if (server.getRemotingService().getAcceptor(acceptor) instanceof NettyAcceptor netty) {
+            return netty.getActualPort();
+        }
+        throw new IllegalArgumentException("acceptor " + acceptor + " does not listen on a port");
+    }
+
+    /** Closes the connections of all JMS and AMQP clients that authenticated with the given secret id. */
+    public void closeConnectionsOf(String secretId) {
+        new OpenConnections(server, credentials).closeThoseOf(secretId);
+    }
+
+    EngineServer server() {
+        return server;
+    }
+
+    /** Closes the acceptors and then the store. Everything that was acknowledged is already on disk. */
+    @Override
+    public void close() {
+        endServing();
+        new ServerRemoval(server).cutOpenWire();
+        try {
+            server.stop();
+        } catch (Exception e) {
+            LOG.error("The engine did not stop cleanly; no acknowledged data was lost", e);
+        }
+        server.threads().close();
+        endRequests();
+    }
+
+    /**
+     * Stops an engine that can no longer write. Connections are closed first, which is the only signal that an AMQP
+     * client gets, and then the server stops without writing. If stopping takes longer than the limit, it continues
+     * harmlessly in the background.
+     */
+    public void abandon(Duration limit) {
+        var removal = new ServerRemoval(server);
+        removal.cutConnections();
+        endServing();
+        removal.stop(limit);
+        endRequests();
+    }
+
+    /** Aborts all pending receives and held responses, because they can no longer complete. */
+    private void endRequests() {
+        context.queues().all().forEach(queue -> queue.receiver().abort());
+        server.answers().end();
+    }
+
+    private void endServing() {
+        context.queues().all().forEach(queue -> queue.receiver().leave());
+        context.parts().forEach(EnginePart::close);
+    }
+
+    private ConfigurationException refusal(Throwable failed) {
+        for (var cause = failed; cause != null; cause = cause.getCause()) {
+            if (cause instanceof BindException) {
+                return new ConfigurationException("a port is already in use: " + failed.getMessage(), failed);
+            }
+        }
+        return new ConfigurationException(
+                "failed to start the engine configured in " + configuration.file() + ": " + failed.getMessage(),
+                failed);
+    }
+}

@@ -1,0 +1,385 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.engine;
+
+import io.quorummq.core.artemis.feature.rewind.RewindEngine;
+import io.quorummq.core.artemis.feature.tenant.Owners;
+import io.quorummq.core.artemis.feature.tenant.TenantEngine;
+import io.quorummq.core.artemis.feature.topic.TopicEngine;
+import io.quorummq.core.artemis.limit.LimitEngine;
+import io.quorummq.core.artemis.protocol.amqp.LeftLinks;
+import io.quorummq.core.artemis.protocol.convert.Attempts;
+import io.quorummq.core.artemis.protocol.convert.ClassicDuplicates;
+import io.quorummq.core.artemis.protocol.convert.ConvertingCallback;
+import io.quorummq.core.artemis.protocol.convert.LargeConversions;
+import io.quorummq.core.artemis.protocol.convert.RequestIds;
+import io.quorummq.core.artemis.protocol.selector.SelectorDepth;
+import io.quorummq.core.artemis.protocol.selector.Selectors;
+import io.quorummq.core.artemis.queue.EngineContext;
+import io.quorummq.core.artemis.queue.GateQueueFactory;
+import io.quorummq.core.artemis.queue.catalog.DeclaredQueues;
+import io.quorummq.core.artemis.queue.catalog.DeletionRules;
+import io.quorummq.core.artemis.queue.catalog.QueueLookup;
+import io.quorummq.core.artemis.queue.catalog.SharedAddresses;
+import io.quorummq.core.artemis.queue.consumer.ReturningConsumers;
+import io.quorummq.core.artemis.queue.consumer.UnreadableMessages;
+import io.quorummq.core.artemis.security.CredentialSecurityManager;
+import io.quorummq.core.artemis.security.OpenWireClients;
+import io.quorummq.core.artemis.storage.Storage;
+import io.quorummq.core.artemis.storage.commit.HeldAnswers;
+import io.quorummq.core.artemis.storage.commit.RepeatedSends;
+import io.quorummq.core.artemis.storage.commit.SessionBranches;
+import io.quorummq.core.artemis.storage.commit.XaBranches;
+import io.quorummq.core.artemis.storage.commit.XaOwners;
+import io.quorummq.core.artemis.storage.message.BodySize;
+import io.quorummq.core.artemis.storage.paging.PagingMemory;
+import java.io.File;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.apache.activemq.artemis.api.core.ActiveMQException;
+import org.apache.activemq.artemis.api.core.QueueConfiguration;
+import org.apache.activemq.artemis.api.core.RoutingType;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.config.Configuration;
+import org.apache.activemq.artemis.core.io.SequentialFileFactory;
+import org.apache.activemq.artemis.core.journal.RecordInfo;
+import org.apache.activemq.artemis.core.paging.PagingManager;
+import org.apache.activemq.artemis.core.paging.PagingStoreFactory;
+import org.apache.activemq.artemis.core.persistence.StorageManager;
+import org.apache.activemq.artemis.core.security.SecurityAuth;
+import org.apache.activemq.artemis.core.server.ActivateCallback;
+import org.apache.activemq.artemis.core.server.ActiveMQMessageBundle;
+import org.apache.activemq.artemis.core.server.BindingQueryResult;
+import org.apache.activemq.artemis.core.server.MessageReference;
+import org.apache.activemq.artemis.core.server.NodeManager;
+import org.apache.activemq.artemis.core.server.Queue;
+import org.apache.activemq.artemis.core.server.QueueQueryResult;
+import org.apache.activemq.artemis.core.server.ServerConsumer;
+import org.apache.activemq.artemis.core.server.impl.AddressInfo;
+import org.apache.activemq.artemis.core.server.plugin.ActiveMQPluginRunnable;
+import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerMessagePlugin;
+import org.apache.activemq.artemis.core.transaction.ResourceManager;
+import org.apache.activemq.artemis.spi.core.protocol.SessionCallback;
+import org.jspecify.annotations.Nullable;
+
+/** An Artemis server that keeps its files in a {@link Storage} and whose queues implement CMQ's message visibility. */
+final class EngineServer extends SessionServer {
+    /** The filter of the placeholder queue that a core client creates for a temporary topic. It matches no messages. */
+    private static final SimpleString TEMPORARY_TOPIC = SimpleString.of("_AMQX=-1");
+
+    private final Storage storage;
+    private final EngineContext context;
+    private final PagingMemory paging;
+    private final UnreadableMessages unreadable;
+    private final HeldAnswers answers = new HeldAnswers(this);
+    private final XaBranches branches = new XaBranches();
+    private final EarlyClients earlyClients = new EarlyClients();
+    private final XaOwners owners;
+    private final CredentialSecurityManager security;
+    private final EngineThreads threads = new EngineThreads(this);
+    private final OpenWireClients openWireClients;
+
+    private final RepeatedSends repeatedSends;
+    private final RequestIds requestIds = new RequestIds();
+    private final ReturningConsumers returning;
+    private final LargeConversions conversions;
+    private final ClassicDuplicates duplicates;
+    private final QueueLookup lookup;
+    private final DeclaredQueues declared = new DeclaredQueues(this);
+    private final Attempts attempts = new Attempts(() -> !isStarted(), LeftLinks::failedAtFirst);
+    private Map<Byte, Consumer<RecordInfo>> recordReaders = Map.of();
+    private volatile MessageHooks hooks = new MessageHooks(List.of());
+
+    EngineServer(
+            Configuration configuration, CredentialSecurityManager security, Storage storage, EngineContext context) {
+        super(configuration, security, context);
+        this.openWireClients = new OpenWireClients(security);
+        this.owners = new XaOwners(security, configuration.getManagementAddress(), this::getStorageManager);
+        this.storage = storage;
+        this.returning = new ReturningConsumers(this, security::tenantOf);
+        this.security = security;
+        this.context = context;
+        this.repeatedSends = new RepeatedSends(this, answers, context.budget(), context.clock());
+        this.conversions = new LargeConversions(new BodySize(context.budget()).convertedBytesMax(), BodySize::of);
+        this.duplicates =
+                new ClassicDuplicates(ref -> context.part(RewindEngine.class).isRewound(ref));
+        this.paging = new PagingMemory(context.budget(), this::getScheduledPool);
+        this.lookup = new QueueLookup(this, context.queues());
+        this.unreadable = new UnreadableMessages(this, context.clock());
+        setHAPolicy(new EnginePolicy(context, repeatedSends));
+        super.registerRecordsLoader(record -> {
+            var reader = recordReaders.get(record.getUserRecordType());
+            if (reader != null) {
+                reader.accept(record);
+            }
+        });
+        registerActivateCallback(new ActivateCallback() {
+            @Override
+            public void activationComplete() {
+                context.serve();
+            }
+        });
+    }
+
+    /**
+     * Registers a loader that does not see the journal records of the engine's parts. Artemis' AMQP protocol manager
+     * assumes that every record it sees is one of its own.
+     */
+    @Override
+    public void registerRecordsLoader(Consumer<RecordInfo> loader) {
+        super.registerRecordsLoader(record -> {
+            if (!recordReaders.containsKey(record.getUserRecordType())) {
+                loader.accept(record);
+            }
+        });
+    }
+
+    /**
+     * Returns the hooks of the current plugins. Plugins can be added or removed at any time, including directly through
+     * the configuration without this server's knowledge.
+     */
+    private MessageHooks hooks() {
+        var known = hooks;
+        if (!known.areOf(getBrokerMessagePlugins())) {
+            known = new MessageHooks(getBrokerMessagePlugins());
+            hooks = known;
+        }
+        return known;
+    }
+
+    @Override
+    public void callBrokerMessagePlugins(ActiveMQPluginRunnable<ActiveMQServerMessagePlugin> hook)
+            throws ActiveMQException {
+        hooks().call(hook);
+    }
+
+    @Override
+    public boolean callBrokerMessagePluginsCanAccept(ServerConsumer consumer, MessageReference ref)
+            throws ActiveMQException {
+        return hooks().canAccept(consumer, ref);
+    }
+
+    /** Opens the acceptors. */
+    @Override
+    public void completeActivation(boolean replicated) throws Exception {
+        earlyClients.stopListening();
+        context.part(LimitEngine.class).watchAcceptors();
+        super.completeActivation(replicated);
+    }
+
+    /**
+     * Rejects reloading, which management clients can request. A reload would undo QuorumMQ's adjustments to the
+     * configuration and would affect only this node.
+     */
+    @Override
+    public void reloadConfigurationFile() {
+        throw new IllegalStateException(
+                "reloading is not supported; changes to broker.xml take effect when the node is restarted");
+    }
+
+    @Override
+    protected StorageManager createStorageManager() {
+        var manager = storage.storageManager(engine());
+        recordReaders = context.parts().stream()
+                .flatMap(part -> part.recordReaders().entrySet().stream())
+                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
+        recordReaders.keySet().forEach(manager.getMessageJournal()::replaceableRecord);
+        return manager;
+    }
+
+    @Override
+    protected PagingStoreFactory getPagingStoreFactory() {
+        return storage.pagingStoreFactory(engine());
+    }
+
+    @Override
+    protected NodeManager createNodeManager(File directory, boolean replicatingBackup) {
+        return storage.nodeManager(engine(), directory);
+    }
+
+    /**
+     * Creates the paging manager and also installs QuorumMQ's queue factory. This must happen here because Artemis
+     * creates its {@code PostOffice} next and passes the factory to it.
+     */
+    @Override
+    public PagingManager createPagingManager() throws Exception {
+        replaceQueueFactory(new GateQueueFactory(this, context, branches, paging));
+        paging.limitGlobalSize(getConfiguration());
+        return super.createPagingManager();
+    }
+
+    /**
+     * Creates a queue, with two adjustments. Non-Latin identifiers in the filter are stored in a form that Artemis
+     * accepts. The queue of a temporary topic is made multicast: a core client leaves its routing type unset, and if
+     * {@code broker.xml} defaults to anycast, producers would be rejected until there is a subscriber.
+     */
+    @Override
+    public Queue createQueue(QueueConfiguration queue, boolean ignoreIfExists) throws Exception {
+        if (queue.getRoutingType() == null && queue.isTemporary() && TEMPORARY_TOPIC.equals(queue.getFilterString())) {
+            queue.setRoutingType(RoutingType.MULTICAST);
+        }
+        lookup.refuseSubscriptionInPlaceOf(queue);
+        queue.setFilterString(Selectors.stored(queue.getFilterString()));
+        return context.part(LimitEngine.class).queues().create(queue, () -> super.createQueue(queue, ignoreIfExists));
+    }
+
+    @Override
+    public BindingQueryResult bindingQuery(SimpleString address, boolean newNames) throws Exception {
+        return SharedAddresses.forBoth(super.bindingQuery(address, newNames));
+    }
+
+    /**
+     * Returns the queue, or null once the engine has stopped. Artemis still looks up the temporary queues of the last
+     * clients at that point.
+     */
+    @Override
+    public @Nullable Queue locateQueue(SimpleString name) {
+        return getPostOffice() == null ? null : super.locateQueue(name);
+    }
+
+    /** As {@link #locateQueue(SimpleString)}. */
+    @Override
+    public @Nullable AddressInfo getAddressInfo(SimpleString address) {
+        return getPostOffice() == null ? null : super.getAddressInfo(address);
+    }
+
+    /** Deletes the queue of a durable subscription. Only OpenWire calls this overload for a client's queue. */
+    @Override
+    public void destroyQueue(SimpleString given) throws Exception {
+        var name = SimpleString.of(Owners.queueOf(security.tenantOf(openWireClients.currentUser()), given.toString()));
+        var client = openWireClients.current();
+        var queue = locateQueue(name);
+        if (client != null && queue != null) {
+            DeletionRules.requireSubscription(queue);
+        }
+        super.destroyQueue(name, client, true);
+    }
+
+    /**
+     * Deletes a queue if the client's tenant can access it. Only OpenWire calls this overload, and it bypasses the
+     * session.
+     */
+    @Override
+    public void destroyQueue(SimpleString name, @Nullable SecurityAuth client) throws Exception {
+        var queue = locateQueue(name);
+        if (client != null && queue != null && !security.reaches(client.getUsername(), queue.getAddress())) {
+            throw ActiveMQMessageBundle.BUNDLE.noSuchQueue(name);
+        }
+        super.destroyQueue(name, client);
+    }
+
+    /** Updates a queue. Forced updates are those that come from {@code broker.xml}. */
+    @Override
+    public @Nullable Queue updateQueue(QueueConfiguration queue, boolean forced) throws Exception {
+        if (forced) {
+            declared.settle(queue);
+        }
+        SelectorDepth.check(queue.getFilterString());
+        var updated = super.updateQueue(queue, forced);
+        if (updated != null) {
+            context.part(TenantEngine.class).afterUpdateQueue(updated);
+        }
+        return updated;
+    }
+
+    @Override
+    public AddressInfo addOrUpdateAddressInfo(AddressInfo address) throws Exception {
+        declared.settle(address);
+        context.part(TopicEngine.class).settle(address);
+        return super.addOrUpdateAddressInfo(address);
+    }
+
+    @Override
+    public QueueQueryResult queueQuery(SimpleString name) {
+        var found = super.queueQuery(name);
+        var filter = Selectors.asSent(found.getFilterString());
+        var queue = locateQueue(name);
+        if (queue == null || Objects.equals(filter, found.getFilterString())) {
+            return found;
+        }
+        return new QueueQueryResult(
+                QueueConfiguration.of(queue.getQueueConfiguration()).setFilterString(filter),
+                found.getConsumerCount(),
+                found.getMessageCount(),
+                found.isAutoCreateQueues(),
+                found.isExists(),
+                found.getDefaultConsumerWindowSize());
+    }
+
+    @Override
+    SessionCallback around(SessionCallback callback) {
+        return new ConvertingCallback(
+                callback, unreadable, requestIds, attempts, returning::keep, conversions, duplicates);
+    }
+
+    /** Returns the tracker of core consumers whose queue was deleted. */
+    ReturningConsumers returning() {
+        return returning;
+    }
+
+    UnreadableMessages unreadable() {
+        return unreadable;
+    }
+
+    RequestIds requestIds() {
+        return requestIds;
+    }
+
+    /**
+     * Returns the resource manager that is given to sessions, and to OpenWire for each command. The engine itself uses
+     * the unwrapped one.
+     */
+    @Override
+    public ResourceManager getResourceManager() {
+        var user = newcomer();
+        return new SessionBranches(
+                super.getResourceManager(),
+                branches,
+                answers,
+                owners,
+                user == null ? openWireClients.currentUser() : user);
+    }
+
+    EarlyClients earlyClients() {
+        return earlyClients;
+    }
+
+    EngineThreads threads() {
+        return threads;
+    }
+
+    OpenWireClients openWireClients() {
+        return openWireClients;
+    }
+
+    PagingMemory paging() {
+        return paging;
+    }
+
+    XaOwners owners() {
+        return owners;
+    }
+
+    XaBranches branches() {
+        return branches;
+    }
+
+    /** Returns the responses that are held until other clients' writes are durable. */
+    HeldAnswers answers() {
+        return answers;
+    }
+
+    RepeatedSends repeatedSends() {
+        return repeatedSends;
+    }
+
+    SequentialFileFactory traceFiles() {
+        return storage.traceFiles(engine());
+    }
+
+    private Storage.Engine engine() {
+        return new Storage.Engine(this, pageExecutorFactory, ioCriticalErrorListener, paging);
+    }
+}

@@ -1,0 +1,84 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.engine;
+
+import io.quorummq.core.artemis.protocol.selector.CoreSelectors;
+import io.quorummq.core.thread.FewAwakePool;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import org.apache.activemq.artemis.api.core.TransportConfiguration;
+import org.apache.activemq.artemis.core.config.Configuration;
+import org.apache.activemq.artemis.core.remoting.impl.netty.NettyAcceptorFactory;
+import org.apache.activemq.artemis.core.remoting.impl.netty.TransportConstants;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.utils.ActiveMQThreadFactory;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Configures the engine's thread pools. Few threads are kept active, because waking a thread costs more than processing
+ * a message.
+ */
+final class EngineThreads {
+    private static final Logger LOG = LoggerFactory.getLogger(EngineThreads.class);
+    private static final int STOP_SECONDS_MAX = 10;
+
+    /**
+     * The number of network threads. Artemis defaults to three per processor. At least two are needed, because a thread
+     * blocks while a client's queue is being created.
+     */
+    private static final int NETWORK_THREADS = Math.max(2, Runtime.getRuntime().availableProcessors());
+
+    private final FewAwakePool pool;
+
+    /** Configures the threads of a server that has not started and does not yet have QuorumMQ's plugins. */
+    EngineThreads(ActiveMQServer server) {
+        var configuration = server.getConfiguration();
+        var most = configuration.getThreadPoolMaxSize();
+        pool = new FewAwakePool(
+                FewAwakePool.HALF_THE_PROCESSORS,
+                most < 0 ? Integer.MAX_VALUE : most,
+                new ActiveMQThreadFactory(configuration.getName(), true, EngineThreads.class.getClassLoader()));
+        if (!hasForeignCode(configuration)) {
+            server.getServiceRegistry().setExecutorService(pool);
+            limitNetworkThreads(configuration);
+        }
+    }
+
+    /**
+     * Returns whether user-supplied plugins, interceptors or transformers are configured. Such code may block on a
+     * database for every message, which is indistinguishable from useful work, so Artemis' large default pools are
+     * kept.
+     */
+    private static boolean hasForeignCode(Configuration configuration) {
+        return !configuration.getBrokerPlugins().isEmpty()
+                || !configuration.getOutgoingInterceptorClassNames().isEmpty()
+                || !List.of(CoreSelectors.class.getName()).containsAll(configuration.getIncomingInterceptorClassNames())
+                || configuration.getDivertConfigurations().stream()
+                        .anyMatch(divert -> divert.getTransformerConfiguration() != null);
+    }
+
+    private static void limitNetworkThreads(Configuration configuration) {
+        // Rebuild the set, because an acceptor's parameters are part of its hash code.
+        var acceptors = new LinkedHashSet<TransportConfiguration>();
+        for (var acceptor : configuration.getAcceptorConfigurations()) {
+            if (NettyAcceptorFactory.class.getName().equals(acceptor.getFactoryClassName())
+                    && !acceptor.getParams().containsKey("nioRemotingThreads")) {
+                acceptor.getParams().putIfAbsent(TransportConstants.REMOTING_THREADS_PROPNAME, NETWORK_THREADS);
+            }
+            acceptors.add(acceptor);
+        }
+        configuration.setAcceptorConfigurations(acceptors);
+    }
+
+    /** Shuts down the pool in the same way that Artemis shuts down its own. */
+    void close() {
+        try {
+            if (!pool.end(Duration.ofSeconds(STOP_SECONDS_MAX))) {
+                LOG.warn("Engine threads did not stop within {} s and were interrupted", STOP_SECONDS_MAX);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

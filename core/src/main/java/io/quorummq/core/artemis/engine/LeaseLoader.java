@@ -1,0 +1,56 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.engine;
+
+import io.quorummq.core.artemis.extension.EnginePart;
+import io.quorummq.core.artemis.queue.GateQueues;
+import io.quorummq.core.artemis.queue.lease.LeaseJournal;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.apache.activemq.artemis.core.journal.RecordInfo;
+
+/**
+ * Restores the leases of all queues when the engine starts. Runs after the queue records are loaded, because those
+ * define the maximum receive count.
+ */
+final class LeaseLoader implements EnginePart {
+    private final GateQueues queues;
+    private final Set<Long> recordsWithoutQueue = new HashSet<>();
+
+    LeaseLoader(GateQueues queues) {
+        this.queues = queues;
+    }
+
+    @Override
+    public Map<Byte, Consumer<RecordInfo>> recordReaders() {
+        return Map.of(LeaseJournal.RECORD_TYPE, this::read);
+    }
+
+    private void read(RecordInfo record) {
+        var stored = LeaseJournal.decode(record);
+        queues.find(stored.queueId())
+                .ifPresentOrElse(
+                        queue -> queue.leases().load(stored.lease()), () -> recordsWithoutQueue.add(record.id));
+    }
+
+    /**
+     * Restores the receive counts of loaded messages, deletes leases whose message no longer exists, and dead-letters
+     * messages that were received too often.
+     */
+    @Override
+    public void load() {
+        for (var queue : queues.all()) {
+            queue.leases().loaded();
+        }
+        recordsWithoutQueue.forEach(this::deleteOrphan);
+        recordsWithoutQueue.clear();
+        for (var queue : queues.all()) {
+            queue.removals().holdLoaded(queue.leases().takeReloaded());
+        }
+    }
+
+    private void deleteOrphan(long recordId) {
+        queues.all().stream().findAny().ifPresent(any -> any.leases().deleteRecord(recordId));
+    }
+}

@@ -1,0 +1,249 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.feature.delay;
+
+import io.quorummq.core.artemis.extension.EnginePart;
+import io.quorummq.core.delay.DelayIndex;
+import io.quorummq.core.delay.DelayMeter;
+import io.quorummq.core.delay.Wheel.Bucket;
+import io.quorummq.core.thread.Unattended;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.LongStream;
+import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.MessageReference;
+import org.apache.activemq.artemis.core.server.Queue;
+import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerBasePlugin;
+
+/**
+ * Holds delayed messages of all protocols until they are due. Messages that are due soon are kept in memory, and the
+ * others on pages.
+ */
+public final class DelayEngine implements EnginePart {
+    private final ActiveMQServer server;
+    private final Destinations destinations;
+    private final DelayMeter meter = new DelayMeter();
+    private final DelayIndex index = new DelayIndex();
+    private final Buckets buckets;
+    private final DeliveryPlanner planner;
+    private final Mover mover;
+    private final DelayRouting routing;
+    private final DelayScheduler scheduler;
+    private final InstantSource clock;
+
+    /**
+     * Creates the delay components of an engine that has not started yet.
+     *
+     * @param memoryBytes the memory for delayed messages across all queues; half is for messages held in their
+     *     queues, and the rest for messages read from buckets
+     */
+    public DelayEngine(ActiveMQServer server, Destinations destinations, long memoryBytes, InstantSource clock) {
+        this.server = server;
+        this.destinations = destinations;
+        this.clock = clock;
+        this.buckets = new Buckets(server);
+        this.planner = new DeliveryPlanner(destinations);
+        this.mover = new Mover(server, destinations, buckets, index, meter, planner, clock);
+        this.scheduler = new DelayScheduler(buckets, destinations, index, planner, mover, memoryBytes, clock);
+        this.routing =
+                new DelayRouting(server, destinations, buckets, index, planner, memoryBytes, clock, scheduler::wake);
+    }
+
+    @Override
+    public List<ActiveMQServerBasePlugin> plugins() {
+        return List.of(routing);
+    }
+
+    /** Starts the scheduler that moves messages. */
+    @Override
+    public void start() {
+        try {
+            var transactions = server.getResourceManager();
+            var prepared = List.copyOf(transactions.getPreparedTransactions());
+            scheduler.start(
+                    buckets.open(), () -> prepared.stream().anyMatch(xid -> transactions.getTransaction(xid) != null));
+        } catch (Exception e) {
+            throw new IllegalStateException("failed to open the buckets of delayed messages", e);
+        }
+    }
+
+    /** Returns the meter that counts delivered messages and how late they were. */
+    public DelayMeter meter() {
+        return meter;
+    }
+
+    /** Returns the number of messages in buckets for the given queue. */
+    public long count(long queueId) {
+        return index.count(queueId);
+    }
+
+    /** Returns the approximate due time of the queue's first message in a bucket, in milliseconds since the epoch. */
+    public OptionalLong firstDue(long queueId) {
+        return index.firstDueOf(queueId);
+    }
+
+    /** Returns the number of messages in buckets across all queues. A message for several queues counts once. */
+    public long count() {
+        return index.total();
+    }
+
+    /** Returns the approximate due time of the first message in any bucket, in milliseconds since the epoch. */
+    public OptionalLong firstDue() {
+        return LongStream.concat(index.firstDue().stream(), scheduler.firstDue().stream())
+                // A time of zero means that no queue needs the message any more and it is about to be deleted.
+                .filter(due -> due > 0)
+                .min();
+    }
+
+    /**
+     * Returns the number of messages in buckets that are due between the given times, in milliseconds since the epoch.
+     * The resolution is one bucket, and buckets that are being read are excluded.
+     */
+    public long countBetween(long from, long until) {
+        return index.countBetween(from, until);
+    }
+
+    /** Returns whether the messages that a previous leader left in the buckets have been counted. */
+    public boolean hasCounted() {
+        return scheduler.hasCounted();
+    }
+
+    /** Removes the messages of a purged or deleted queue from the index, and deletes them in the background. */
+    public void forget(long queueId) {
+        var held = index.clear(queueId);
+        var sweep = new Search(
+                of(held),
+                planner,
+                waiting -> planner.wanting(waiting.ticket()).isEmpty(),
+                this::settle,
+                Long.MAX_VALUE);
+        Unattended.whenDone(sweep.found(), (swept, failure) -> {
+            // Recount, because messages sent during the purge were removed from the index along with the rest.
+            if (failure == null && destinations.find(queueId).isPresent()) {
+                scheduler.countAgain(held);
+            }
+        });
+        scheduler.ask(sweep);
+    }
+
+    /** Waits until the messages that are currently being moved out of buckets have reached their queues. */
+    public void awaitMoves() {
+        var turn = new Search(List.of(), planner, waiting -> false, found -> {}, 1);
+        scheduler.ask(turn); // The empty search runs between two moves.
+        turn.found().join();
+    }
+
+    /**
+     * Runs one scheduler round. The future tells whether more messages may be due by the given time, in milliseconds
+     * since the epoch.
+     */
+    public CompletableFuture<Boolean> moveUntil(long time) {
+        return scheduler.roundUntil(time);
+    }
+
+    private List<BucketQueue> of(Collection<Bucket> named) {
+        return buckets.all().stream()
+                .filter(queue -> named.contains(queue.bucket()))
+                .toList();
+    }
+
+    private void settle(List<Waiting> messages) {
+        scheduler.withdraw(messages);
+        mover.move(messages);
+    }
+
+    /**
+     * Deletes messages in buckets that are destined for the given queue.
+     *
+     * @param wanted selects the messages to delete, given a message and its original id
+     * @param most the maximum number of messages to delete
+     * @return the number of deleted messages
+     */
+    public CompletableFuture<Long> delete(Queue queue, Wanted wanted, long most) {
+        return search(
+                queue,
+                wanted,
+                found -> {
+                    scheduler.withdraw(found);
+                    mover.withdraw(found, queue.getID());
+                },
+                most);
+    }
+
+    /**
+     * Returns up to {@code most} of the messages in buckets that are destined for the given queue, in storage order.
+     */
+    public CompletableFuture<List<MessageReference>> list(Queue queue, int most) {
+        var found = new ArrayList<MessageReference>();
+        return search(
+                        queue,
+                        (message, firstId) -> true,
+                        messages -> messages.forEach(waiting -> found.add(waiting.ref())),
+                        most)
+                .thenApply(count -> found);
+    }
+
+    private CompletableFuture<Long> search(Queue queue, Wanted wanted, Search.Action action, long most) {
+        var id = queue.getID();
+        var search = new Search(
+                of(index.holding(id)),
+                planner,
+                waiting -> planner.wanting(waiting.ticket()).contains(id)
+                        && wanted.test(
+                                waiting.ref().getMessage(), waiting.ticket().firstId()),
+                action,
+                most);
+        scheduler.ask(search);
+        return search.found();
+    }
+
+    /** Returns whether a message with the given due time can be held in memory. */
+    public boolean isNear(long due) {
+        return routing.isNear(due, clock.millis());
+    }
+
+    /**
+     * Moves a message that a consumer released to a bucket.
+     *
+     * @param deliveries the number of times it has been delivered
+     * @param firstReceived the time of its first delivery in milliseconds since the epoch, or 0
+     * @param shownId the message id that CMQ callers see
+     */
+    public void postpone(Queue queue, MessageReference ref, long due, int deliveries, long firstReceived, long shownId)
+            throws Exception {
+        // The message may have been sent before the queue was purged and committed afterward.
+        var cleared = destinations
+                .find(queue.getID())
+                .map(Destinations.Destination::clearedBelow)
+                .orElse(0L);
+        var ticket = new Ticket(
+                Math.max(ref.getMessageID(), cleared), shownId, due, deliveries, firstReceived, List.of(queue.getID()));
+        mover.postpone(queue, ref, ticket);
+    }
+
+    /** Moves delayed messages that were stored by a version without buckets into buckets, in the background. */
+    public void evacuate(Queue queue, Later later) {
+        scheduler.ask(new Evacuation(queue, later, destinations, mover));
+    }
+
+    /** Returns the latest due time for which a message may be held in memory, in milliseconds since the epoch. */
+    public long nearUntil() {
+        return clock.millis() + DelayRouting.NEAR_MILLIS;
+    }
+
+    @Override
+    public void close() {
+        scheduler.close();
+    }
+
+    /** Selects delayed messages. */
+    @FunctionalInterface
+    public interface Wanted {
+        /** Returns whether the message is selected, given the id under which it was originally stored. */
+        boolean test(Message message, long firstId);
+    }
+}

@@ -1,0 +1,356 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.feature.delay;
+
+import io.quorummq.core.artemis.feature.delay.DurableCommit.StoreEnded;
+import io.quorummq.core.delay.DelayIndex;
+import io.quorummq.core.delay.Wheel;
+import io.quorummq.core.delay.Wheel.Bucket;
+import io.quorummq.core.thread.Calls;
+import io.quorummq.core.thread.DaemonThreads;
+import java.time.InstantSource;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.OptionalLong;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The single thread that moves delayed messages. In each round it first moves the messages that are due, then reads the
+ * buckets that are due, and then runs one step of each kind of long-running job.
+ */
+final class DelayScheduler implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(DelayScheduler.class);
+
+    private static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(40);
+    /**
+     * The longest pause between rounds. It limits how late a message is delivered without a wake-up, and how long it
+     * takes to notice that the clock was advanced.
+     */
+    private static final long PAUSE_MILLIS_MAX = 1000;
+
+    private static final long PAUSE_MILLIS = 50;
+    private static final long CLOSE_SECONDS_MAX = 10;
+
+    private final Buckets buckets;
+    private final DelayIndex index;
+    private final DeliveryPlanner planner;
+    private final Mover mover;
+    private final long memoryBytes;
+    private final InstantSource clock;
+    private final ScheduledThreadPoolExecutor thread =
+            new ScheduledThreadPoolExecutor(1, new DaemonThreads("quorummq-delays"));
+
+    private final OpenBuckets open;
+    private final Set<Bucket> cascading = new HashSet<>();
+    private final BucketCounts counts;
+    private final Queue<Job> asked = new ConcurrentLinkedQueue<>();
+    private final Deque<Job> searches = new ArrayDeque<>();
+    /** The pending cascades. They run one at a time, so that overdue messages stay in order. */
+    private final Deque<Cascade> cascades = new ArrayDeque<>();
+
+    private @Nullable ScheduledFuture<?> next;
+    private volatile boolean started;
+    private volatile boolean woken;
+    private volatile boolean ended;
+    /** The earliest due time of the messages that have been read. The index does not track these. */
+    private volatile long firstDue = Long.MAX_VALUE;
+
+    DelayScheduler(
+            Buckets buckets,
+            Destinations destinations,
+            DelayIndex index,
+            DeliveryPlanner planner,
+            Mover mover,
+            long memoryBytes,
+            InstantSource clock) {
+        this.buckets = buckets;
+        this.open = new OpenBuckets(destinations, index, planner, mover, memoryBytes, clock);
+        this.counts = new BucketCounts(buckets, index);
+        this.index = index;
+        this.planner = planner;
+        this.mover = mover;
+        this.memoryBytes = memoryBytes;
+        this.clock = clock;
+        thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+        thread.setRemoveOnCancelPolicy(true);
+    }
+
+    /**
+     * Starts the scheduler with the buckets that a previous leader may have filled.
+     *
+     * @param arePrepared whether transactions prepared under the previous leader are still open; there is no
+     *     notification of the messages that they commit
+     */
+    void start(Collection<BucketQueue> filled, BooleanSupplier arePrepared) {
+        var byTime = Comparator.comparing(BucketQueue::bucket, Wheel.byTime(clock.millis()));
+        counts.start(filled.stream().sorted(byTime).toList(), arePrepared);
+        started = true;
+        schedule(0);
+    }
+
+    /** Returns whether all buckets have been counted. */
+    boolean hasCounted() {
+        return counts.areComplete();
+    }
+
+    /** Returns the earliest due time of the messages that were read but not delivered, as of the last round. */
+    OptionalLong firstDue() {
+        var first = firstDue;
+        return first == Long.MAX_VALUE ? OptionalLong.empty() : OptionalLong.of(first);
+    }
+
+    /** Submits a job, which runs interleaved with the scheduler's other work. */
+    void ask(Job job) {
+        asked.add(job);
+        if (ended) {
+            job.close();
+        }
+        wake();
+    }
+
+    /**
+     * Schedules a recount of these buckets for when they are idle. Must be called on the scheduler thread, when a
+     * {@link #ask submitted} job finishes.
+     */
+    void countAgain(Collection<Bucket> inDoubt) {
+        counts.countAgain(inDoubt);
+    }
+
+    /** Schedules a round immediately. */
+    void wake() {
+        if (!woken) {
+            woken = true;
+            schedule(0);
+        }
+    }
+
+    /** Runs an extra round. The future tells whether more messages may be due by the given time. */
+    CompletableFuture<Boolean> roundUntil(long time) {
+        return new Calls(thread).call(() -> {
+            var pause = work();
+            schedule(pause);
+            return pause == 0
+                    || index.toVisit(time).stream()
+                            .anyMatch(bucket -> !open.contains(bucket) && index.firstDue(bucket) <= time);
+        });
+    }
+
+    /**
+     * Schedules the next round. Does nothing before {@link #start}, because a bucket would otherwise be searched before
+     * it is counted.
+     */
+    private synchronized void schedule(long delayMillis) {
+        if (!started) {
+            return;
+        }
+        try {
+            if (next == null || next.getDelay(TimeUnit.MILLISECONDS) > delayMillis) {
+                if (next != null) {
+                    next.cancel(false);
+                }
+                next = thread.schedule(this::run, delayMillis, TimeUnit.MILLISECONDS);
+            }
+        } catch (RejectedExecutionException closing) {
+            LOG.debug("Not scheduling another round because the delay scheduler is closing");
+        }
+    }
+
+    private void run() {
+        woken = false;
+        var pause = PAUSE_MILLIS_MAX;
+        try {
+            pause = work();
+        } catch (StoreEnded e) {
+            LOG.debug("Stopping the delay scheduler because the store has failed or was closed", e);
+            ended = true;
+        } catch (RuntimeException | Error e) {
+            if (ended) {
+                LOG.debug("Ignoring a failure of the delay scheduler during shutdown", e);
+            } else {
+                LOG.error("The delay scheduler failed; it will reset its state and continue", e);
+                beginAnew();
+            }
+        }
+        if (ended) {
+            end();
+            return;
+        }
+        synchronized (this) {
+            next = null;
+            schedule(woken ? 0 : pause);
+        }
+    }
+
+    private void beginAnew() {
+        open.beginAnew().forEach(counts::countAgain);
+        searches.forEach(Job::close);
+        searches.clear();
+        for (var cascade : cascades) {
+            if (cascade.isCounting()) {
+                counts.countAgain(cascade.queue());
+            }
+            cascade.close();
+        }
+        cascades.clear();
+        cascading.forEach(bucket -> index.stays(bucket, 0));
+        cascading.clear();
+    }
+
+    /** Runs one round and returns the pause before the next one, in milliseconds. */
+    private long work() {
+        openDue();
+        var moreIsDue = open.moveDue();
+        open.retry();
+        var moreToRead = open.read();
+        moreIsDue |= open.moveDue();
+        var moreToDo = stepOfLongWork();
+        counts.patrol(bucket -> open.contains(bucket) || cascading.contains(bucket));
+        firstDue = open.firstDue();
+        if (moreIsDue || moreToRead || moreToDo) {
+            return 0;
+        }
+        return open.isEmpty() ? PAUSE_MILLIS_MAX : PAUSE_MILLIS;
+    }
+
+    /**
+     * Opens the buckets that are due, ordered by their earliest message. The order matters after an outage, when all of
+     * them are overdue.
+     */
+    private void openDue() {
+        var now = clock.millis();
+        for (var bucket : index.toVisit(now)) {
+            if (open.contains(bucket) || cascading.contains(bucket) || counts.isUncounted(bucket)) {
+                continue;
+            }
+            if (bucket.isFine() && open.hasRoom()) {
+                open.open(queue(bucket), null);
+            } else if (!bucket.isFine() && (index.firstDue(bucket) > now || !open.isMoreDue(now))) {
+                cascade(queue(bucket), null);
+            } else {
+                return;
+            }
+        }
+    }
+
+    private void cascade(BucketQueue queue, @Nullable Census census) {
+        cascading.add(queue.bucket());
+        cascades.add(new Cascade(queue, planner, index, mover, clock, memoryBytes / 2, census));
+    }
+
+    private BucketQueue queue(Bucket bucket) {
+        try {
+            return buckets.get(bucket);
+        } catch (Exception e) {
+            throw new IllegalStateException("failed to open delay bucket " + bucket.name(), e);
+        }
+    }
+
+    /** Runs one step of a search and one step of a cascade, so that neither starves the other. */
+    private boolean stepOfLongWork() {
+        for (var job = asked.poll(); job != null; job = asked.poll()) {
+            searches.add(job);
+        }
+        var searched = step(searches);
+        var isCounting = cascades.isEmpty() && count();
+        var cascade = cascades.peek();
+        if (cascade != null && step(cascades) && cascades.peek() != cascade) {
+            cascading.remove(cascade.bucket());
+            cascade.firstStuck().ifPresent(due -> open.retryLater(cascade.bucket(), due));
+        }
+        return searched || isCounting || cascade != null;
+    }
+
+    /** Runs one step of the first job and removes the job when it is finished. Returns whether there was a job. */
+    private static boolean step(Deque<? extends Job> jobs) {
+        var job = jobs.peek();
+        if (job == null) {
+            return false;
+        }
+        if (job.step(System.nanoTime() + STEP_NANOS)) {
+            jobs.remove();
+            job.close();
+        }
+        return true;
+    }
+
+    /**
+     * Starts counting the next bucket, in addition to the buckets that are open because they are due. Returns whether
+     * there was one.
+     */
+    private boolean count() {
+        if (!open.hasRoomToCount()) {
+            return counts.hasUncounted();
+        }
+        if (counts.isNextCoarse() && open.isMoreDue(clock.millis())) {
+            // Counting a coarse bucket delivers its overdue messages, which must not overtake those of the fine
+            // buckets.
+            return true;
+        }
+        var next = counts.next();
+        if (next.isEmpty()) {
+            return false;
+        }
+        var queue = next.get();
+        var census = new Census(queue, index, planner);
+        if (queue.bucket().isFine()) {
+            open.open(queue, census);
+        } else {
+            cascade(queue, census);
+        }
+        return true;
+    }
+
+    /**
+     * Drops these messages from all jobs and open buckets, because the caller is handling them. A message that is taken
+     * twice would be counted twice.
+     */
+    void withdraw(Collection<Waiting> messages) {
+        searches.forEach(job -> job.withdraw(messages));
+        cascades.forEach(job -> job.withdraw(messages));
+        open.withdraw(messages);
+    }
+
+    private void end() {
+        ended = true;
+        open.close();
+        searches.forEach(Job::close);
+        searches.clear();
+        cascades.forEach(Job::close);
+        cascades.clear();
+        asked.forEach(Job::close);
+    }
+
+    /**
+     * Stops the scheduler. A message that is being moved either arrives or stays where it was. The thread is not
+     * interrupted, because that would close the files that it is reading.
+     */
+    @Override
+    public void close() {
+        ended = true;
+        mover.stop();
+        thread.shutdown();
+        try {
+            if (thread.awaitTermination(CLOSE_SECONDS_MAX, TimeUnit.SECONDS)) {
+                end(); // The thread may have stopped between two steps of a search that a caller is waiting for.
+            } else {
+                LOG.warn("The delay scheduler did not stop within {} s", CLOSE_SECONDS_MAX);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        asked.forEach(Job::close);
+    }
+}

@@ -1,0 +1,68 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.feature.delay;
+
+import io.quorummq.core.artemis.feature.delay.Destinations.Destination;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.activemq.artemis.api.core.Message;
+
+/** Decides what to do with a delayed message, based on the current state of its destination queues. */
+final class DeliveryPlanner {
+    private final Destinations destinations;
+
+    DeliveryPlanner(Destinations destinations) {
+        this.destinations = destinations;
+    }
+
+    /**
+     * The action to take for a message now. If both lists are empty, the message is deleted.
+     *
+     * @param deliver the queues to deliver it to
+     * @param stay the ids of the queues for which it remains delayed
+     */
+    record DeliveryPlan(List<Destination> deliver, List<Long> stay) {}
+
+    /** Returns when the message must next be processed, or 0 (immediately) if no queue needs it any more. */
+    long wake(Ticket ticket, Message message) {
+        return live(ticket).stream()
+                .mapToLong(destination -> Math.min(ticket.due(), destination.expiresAt(message)))
+                .min()
+                .orElse(0);
+    }
+
+    /** Returns the ids of the queues that still need the message. */
+    List<Long> wanting(Ticket ticket) {
+        return live(ticket).stream()
+                .map(destination -> destination.queue().getID())
+                .toList();
+    }
+
+    /** Returns the action to take for the message at the given time. */
+    DeliveryPlan plan(long now, Ticket ticket, Message message) {
+        var deliver = new ArrayList<Destination>();
+        var stay = new ArrayList<Long>();
+        for (var destination : live(ticket)) {
+            if (destination.expiresAt(message) <= now) {
+                if (destination.keepsExpired()) {
+                    deliver.add(destination);
+                }
+            } else if (ticket.due() <= now) {
+                deliver.add(destination);
+            } else {
+                stay.add(destination.queue().getID());
+            }
+        }
+        return new DeliveryPlan(deliver, stay);
+    }
+
+    private List<Destination> live(Ticket ticket) {
+        var live = new ArrayList<Destination>();
+        for (var id : ticket.queues()) {
+            destinations
+                    .find(id)
+                    .filter(destination -> ticket.firstId() >= destination.clearedBelow())
+                    .ifPresent(live::add);
+        }
+        return live;
+    }
+}

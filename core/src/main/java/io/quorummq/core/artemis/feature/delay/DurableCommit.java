@@ -1,0 +1,64 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.feature.delay;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import org.apache.activemq.artemis.api.core.ActiveMQIOErrorException;
+import org.apache.activemq.artemis.core.io.IOCallback;
+import org.apache.activemq.artemis.core.persistence.OperationContext;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.jspecify.annotations.Nullable;
+
+/** Lets a thread wait until everything that it stores between construction and {@link #close()} is durable. */
+final class DurableCommit implements AutoCloseable {
+    private final ActiveMQServer server;
+    private final CompletableFuture<Boolean> durable = new CompletableFuture<>();
+
+    DurableCommit(ActiveMQServer server) {
+        this.server = server;
+        OperationContext context = server.newOperationContext();
+        server.getStorageManager().setContext(context);
+    }
+
+    @Override
+    public void close() {
+        server.getStorageManager().afterCompleteOperations(new IOCallback() {
+            @Override
+            public void done() {
+                durable.complete(true);
+            }
+
+            @Override
+            public void onError(int code, String message) {
+                durable.completeExceptionally(new ActiveMQIOErrorException(message));
+            }
+        });
+        server.getStorageManager().clearContext();
+    }
+
+    /**
+     * Waits until the writes are durable. There is no timeout, because a submitted write can still become durable at
+     * any time.
+     */
+    void await() {
+        try {
+            durable.join();
+        } catch (CompletionException e) {
+            throw new StoreEnded(e);
+        }
+    }
+
+    /** Aborts the wait, leaving it unknown whether the writes are durable. */
+    void giveUp() {
+        durable.completeExceptionally(new IllegalStateException("the broker is shutting down"));
+    }
+
+    /** Thrown when the engine can no longer store anything. The last submitted writes may or may not be durable. */
+    static final class StoreEnded extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        StoreEnded(@Nullable Throwable cause) {
+            super("the store has failed or was closed", cause);
+        }
+    }
+}

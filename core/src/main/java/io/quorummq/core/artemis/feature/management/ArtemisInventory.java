@@ -1,0 +1,135 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.feature.management;
+
+import io.quorummq.core.Permission;
+import io.quorummq.core.artemis.queue.EngineContext;
+import io.quorummq.core.artemis.queue.GateQueue;
+import io.quorummq.core.artemis.storage.message.MessageMapper;
+import io.quorummq.core.management.Counts;
+import io.quorummq.core.management.Inventory;
+import io.quorummq.core.management.Inventory.ConnectionFigures;
+import io.quorummq.core.management.Inventory.ConsumerFigures;
+import io.quorummq.core.management.Inventory.QueueFigures;
+import io.quorummq.core.management.Inventory.TopicFigures;
+import io.quorummq.core.queue.QueueRecord;
+import io.quorummq.core.topic.Topic;
+import io.quorummq.core.topic.TopicBroker;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.apache.activemq.artemis.api.core.RoutingType;
+import org.apache.activemq.artemis.core.postoffice.Binding;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.Queue;
+import org.apache.activemq.artemis.core.server.impl.AddressInfo;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Reports the queues, topics, connections and consumers of an engine, with their statistics. */
+record ArtemisInventory(ActiveMQServer server, EngineContext context, TopicBroker cmqTopics, Operator operator)
+        implements Inventory {
+    private static final Logger LOG = LoggerFactory.getLogger(ArtemisInventory.class);
+    private static final Comparator<String> BY_NAME =
+            String.CASE_INSENSITIVE_ORDER.thenComparing(Comparator.naturalOrder());
+
+    @Override
+    public long now() {
+        return context.now();
+    }
+
+    @Override
+    public List<QueueFigures> queues() {
+        return operator.queues()
+                .flatMap(queue -> counted(queue).stream())
+                .sorted(Comparator.comparing(QueueFigures::name, BY_NAME))
+                .toList();
+    }
+
+    private static Optional<QueueFigures> counted(Queue queue) {
+        try {
+            return Optional.of(figuresOf(queue));
+        } catch (RuntimeException e) {
+            LOG.debug("Failed to collect statistics for queue {}; it may just have been deleted", queue.getName(), e);
+            return Optional.empty();
+        }
+    }
+
+    private static QueueFigures figuresOf(Queue queue) {
+        var record = queue instanceof GateQueue gate ? gate.rules().record() : Optional.<QueueRecord>empty();
+        return new QueueFigures(
+                Declarations.definitionOf(queue),
+                record.map(QueueRecord::id).orElse(""),
+                record.filter(QueueRecord::governed).isPresent(),
+                queue.isDurable(),
+                countsOf(queue));
+    }
+
+    private static Counts countsOf(Queue queue) {
+        var leased = queue.getDeliveringCount()
+                + (queue instanceof GateQueue gate ? gate.table().leased() : 0);
+        var delayed = queue.getScheduledCount();
+        var pages = queue.getPageSubscription();
+        var first = queue.peekFirstMessage();
+        return new Counts(
+                Math.max(0, queue.getMessageCount() - leased - delayed),
+                leased,
+                delayed,
+                pages == null ? 0 : pages.getMessageCount(),
+                queue.getConsumerCount(),
+                first == null ? 0 : MessageMapper.producedMillis(first.getMessage()),
+                queue.getMessagesAdded(),
+                queue.getMessagesAcknowledged(),
+                queue.getMessagesExpired(),
+                queue instanceof GateQueue gate ? gate.removals().deadLettered() : queue.getMessagesKilled());
+    }
+
+    @Override
+    public List<TopicFigures> topics() {
+        var ids = cmqTopics.topics().stream()
+                .collect(Collectors.toMap(topic -> topic.name().address(), Topic::id));
+        var subscribers = server.getPostOffice()
+                .getAllBindings()
+                .filter(binding -> !(binding.getBindable() instanceof Queue queue
+                        && queue.getRoutingType() == RoutingType.ANYCAST))
+                .collect(Collectors.groupingBy(Binding::getAddress));
+        return server.getPostOffice().getAddresses().stream()
+                .map(server::getAddressInfo)
+                .filter(address -> address != null && isTopicOfClients(address) && operator.sees(address.getName()))
+                .map(address -> figuresOf(
+                        address,
+                        ids.getOrDefault(address.getName().toString(), ""),
+                        subscribers.getOrDefault(address.getName(), List.of())))
+                .sorted(Comparator.comparing(TopicFigures::name, BY_NAME))
+                .toList();
+    }
+
+    private boolean isTopicOfClients(AddressInfo address) {
+        return address.getRoutingTypes().contains(RoutingType.MULTICAST)
+                && !address.isTemporary()
+                && !address.isInternal()
+                && !address.getName().equals(server.getConfiguration().getManagementNotificationAddress());
+    }
+
+    private static TopicFigures figuresOf(AddressInfo topic, String id, List<Binding> subscribers) {
+        var counts = subscribers.stream()
+                .map(binding -> binding.getBindable() instanceof Queue queue ? countsOf(queue) : Counts.NONE)
+                .reduce(Counts.NONE, Counts::plus);
+        return new TopicFigures(
+                topic.getName().toString(),
+                id,
+                subscribers.size(),
+                topic.getRoutedMessageCount() + topic.getUnRoutedMessageCount(),
+                counts);
+    }
+
+    @Override
+    public List<ConnectionFigures> connections() {
+        return new Peers(server, operator).connections();
+    }
+
+    @Override
+    public List<ConsumerFigures> consumers(String queue) {
+        return new Peers(server, operator).consumers(operator.queue("queueName", queue, Permission.SEE));
+    }
+}

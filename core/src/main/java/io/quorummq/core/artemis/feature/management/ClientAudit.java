@@ -1,0 +1,57 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.feature.management;
+
+import io.quorummq.core.Audit;
+import java.util.regex.Pattern;
+import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.api.core.management.ManagementHelper;
+import org.apache.activemq.artemis.core.postoffice.RoutingStatus;
+import org.apache.activemq.artemis.core.security.SecurityAuth;
+import org.apache.activemq.artemis.core.server.Queue;
+import org.apache.activemq.artemis.core.server.ServerSession;
+import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerMessagePlugin;
+import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerQueuePlugin;
+import org.apache.activemq.artemis.core.transaction.Transaction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes audit log entries for queues that JMS and AMQP clients delete, and for changes that they request through
+ * Artemis' management API.
+ */
+record ClientAudit(SimpleString managementAddress) implements ActiveMQServerQueuePlugin, ActiveMQServerMessagePlugin {
+    private static final Pattern READS = Pattern.compile("(get|is|list|count|browse|peek).*");
+
+    @Override
+    public void afterDestroyQueue(
+            Queue queue,
+            SimpleString address,
+            @Nullable SecurityAuth session,
+            boolean checkConsumerCount,
+            boolean removeConsumers,
+            boolean autoDeleteAddress) {
+        if (session != null && queue.isDurable()) {
+            Audit.log(String.valueOf(session.getUsername()), "deleted queue " + queue.getName());
+        }
+    }
+
+    @Override
+    public void afterSend(
+            ServerSession session,
+            @Nullable Transaction tx,
+            Message message,
+            boolean direct,
+            boolean noAutoCreateQueue,
+            RoutingStatus result) {
+        if (!managementAddress.equals(message.getAddressSimpleString())) {
+            return;
+        }
+        var operation = message.getObjectProperty(ManagementHelper.HDR_OPERATION_NAME);
+        if (operation != null && !READS.matcher(operation.toString()).matches()) {
+            Audit.log(
+                    String.valueOf(session.getUsername()),
+                    operation + " on " + message.getObjectProperty(ManagementHelper.HDR_RESOURCE_NAME) + " by "
+                            + managementAddress);
+        }
+    }
+}

@@ -1,0 +1,94 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.feature.management;
+
+import io.quorummq.core.artemis.extension.EnginePart;
+import io.quorummq.core.artemis.feature.tenant.TenantEngine;
+import io.quorummq.core.artemis.queue.EngineContext;
+import io.quorummq.core.artemis.queue.send.Room;
+import io.quorummq.core.artemis.queue.send.SendLimits;
+import io.quorummq.core.artemis.security.CallerPermissions;
+import io.quorummq.core.management.Inventory;
+import io.quorummq.core.management.Management;
+import io.quorummq.core.tenant.TenantName;
+import io.quorummq.core.thread.Calls;
+import io.quorummq.core.topic.TopicBroker;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.security.SecurityAuth;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.Queue;
+import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerBasePlugin;
+import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerQueuePlugin;
+
+/**
+ * Holds the state of running management operations, and provides each operator with a view of the broker that is
+ * restricted to their permissions.
+ */
+public final class ManagementEngine implements EnginePart, ActiveMQServerQueuePlugin {
+    private final ActiveMQServer server;
+    private final EngineContext context;
+    private final CallerPermissions permissions;
+    private final Transfers transfers;
+    private final DeadLetterCensus census;
+    private final Moves moves = new Moves();
+    private final LongSupplier nanoTime;
+
+    public ManagementEngine(
+            ActiveMQServer server,
+            EngineContext context,
+            CallerPermissions permissions,
+            SendLimits limits,
+            LongSupplier nanoTime) {
+        this.server = server;
+        this.context = context;
+        this.permissions = permissions;
+        this.nanoTime = nanoTime;
+        this.transfers = new Transfers(server, new Room(server, limits), context.clock());
+        this.census = new DeadLetterCensus(server, context.queues(), nanoTime);
+    }
+
+    /** Returns the inventory that is visible to the credential with the given id. An empty id sees everything. */
+    public Inventory inventory(String account, Optional<TenantName> tenant, TopicBroker topics) {
+        return new ArtemisInventory(server, context, topics, operator(account, tenant));
+    }
+
+    /**
+     * Returns the management operations for the credential with the given id.
+     *
+     * @param control the serial executor on which queues are created and deleted
+     * @param clear deletes all messages of a queue and completes when that is durable
+     */
+    public Management management(
+            String account, Optional<TenantName> tenant, Calls control, Function<Queue, CompletionStage<Void>> clear) {
+        return new ArtemisManagement(operator(account, tenant), transfers, moves, census, control, clear, nanoTime);
+    }
+
+    private Operator operator(String account, Optional<TenantName> tenant) {
+        return new Operator(server, permissions, account, context.part(TenantEngine.class), tenant);
+    }
+
+    @Override
+    public List<ActiveMQServerBasePlugin> plugins() {
+        return List.of(this, new ClientAudit(server.getConfiguration().getManagementAddress()));
+    }
+
+    @Override
+    public void afterDestroyQueue(
+            Queue queue,
+            SimpleString address,
+            SecurityAuth session,
+            boolean checkConsumerCount,
+            boolean removeConsumers,
+            boolean autoDeleteAddress) {
+        census.forget(queue);
+    }
+
+    @Override
+    public void close() {
+        moves.all().forEach(RunningMove::cancel);
+    }
+}

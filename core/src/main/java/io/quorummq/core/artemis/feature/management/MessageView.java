@@ -1,0 +1,112 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.feature.management;
+
+import io.quorummq.core.artemis.storage.message.BodySize;
+import io.quorummq.core.artemis.storage.message.DeadLetterHistory;
+import io.quorummq.core.artemis.storage.message.MessageBody;
+import io.quorummq.core.artemis.storage.message.MessageMapper;
+import io.quorummq.core.management.BrowsedMessage;
+import io.quorummq.core.management.BrowsedMessage.Body;
+import io.quorummq.core.message.MessageId;
+import java.time.Instant;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.core.server.MessageReference;
+import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessage;
+import org.jspecify.annotations.Nullable;
+
+/** Renders a message of any protocol as length-limited strings. */
+final class MessageView {
+    private static final int PROPERTIES_MAX = 100;
+    private static final int TEXT_LENGTH_MAX = 500;
+
+    /** The size above which the body is omitted, because a body can only be read in full. */
+    private static final long BODY_BYTES_MAX = 4 << 20;
+
+    private static final int BASE64_GROUP = 4;
+
+    private final MessageReference ref;
+    private final Map<String, String> properties;
+
+    MessageView(MessageReference ref) {
+        this.ref = ref;
+        this.properties = properties(ref.getMessage());
+    }
+
+    /** Returns the view including the body. This may read a file. */
+    BrowsedMessage withBody(int bodyLength) {
+        var message = ref.getMessage();
+        return new BrowsedMessage(
+                new MessageId(MessageSelector.idOf(ref)),
+                text(MessageMapper.sentId(message)),
+                MessageMapper.enqueuedMillis(message),
+                ref.getDeliveryCount(),
+                message.getWholeMessageSize(),
+                headers(ref),
+                properties,
+                body(message, bodyLength),
+                MessageMapper.deadLetter(message),
+                DeadLetterHistory.of(message));
+    }
+
+    private static Map<String, String> headers(MessageReference ref) {
+        var message = ref.getMessage();
+        var headers = new LinkedHashMap<String, String>();
+        headers.put("storedAs", message.getProtocolName());
+        headers.put("durable", text(message.isDurable()));
+        headers.put("priority", text(message.getPriority()));
+        headers.put("timestamp", time(message.getTimestamp()));
+        headers.put("expiration", time(message.getExpiration()));
+        headers.put("deliveryTime", time(Math.max(ref.getScheduledDeliveryTime(), MessageMapper.dueMillis(message))));
+        headers.put("correlationId", text(message.getCorrelationID()));
+        headers.put("replyTo", text(message.getReplyTo()));
+        headers.put("groupId", text(message.getGroupID()));
+        if (message instanceof AMQPMessage amqp && amqp.getProperties() != null) {
+            headers.put("subject", text(amqp.getProperties().getSubject()));
+            headers.put("contentType", text(amqp.getProperties().getContentType()));
+        }
+        headers.values().removeIf(String::isEmpty);
+        return headers;
+    }
+
+    /** Returns the application properties and the duplicate id. */
+    private static Map<String, String> properties(Message message) {
+        var properties = new TreeMap<String, String>();
+        try {
+            message.getPropertyNames().stream()
+                    .filter(name -> name.equals(Message.HDR_DUPLICATE_DETECTION_ID)
+                            || !name.toString().matches("_?_(AMQ|HDR)_.*"))
+                    .sorted()
+                    .limit(PROPERTIES_MAX)
+                    .forEach(name -> properties.put(text(name), text(message.getObjectProperty(name))));
+        } catch (RuntimeException e) {
+            properties.put("(unreadable)", text(e));
+        }
+        return properties;
+    }
+
+    private static Body body(Message message, int length) {
+        if (length == 0 || BodySize.of(message) > BODY_BYTES_MAX) {
+            return new Body("", false, true);
+        }
+        var body = MessageBody.of(message);
+        var shown = Math.min(body.text().length(), body.isBase64() ? length - length % BASE64_GROUP : length);
+        return new Body(
+                body.text().substring(0, shown),
+                body.isBase64(),
+                shown < body.text().length());
+    }
+
+    private static String time(long millis) {
+        return millis <= 0 ? "" : Instant.ofEpochMilli(millis).toString();
+    }
+
+    private static String text(@Nullable Object value) {
+        var text = value instanceof byte[] bytes ? HexFormat.of().formatHex(bytes) : Objects.toString(value, "");
+        return text.length() <= TEXT_LENGTH_MAX ? text : text.substring(0, TEXT_LENGTH_MAX) + "…";
+    }
+}

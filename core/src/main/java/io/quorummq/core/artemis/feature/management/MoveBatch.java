@@ -1,0 +1,113 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.feature.management;
+
+import io.quorummq.core.CmqException;
+import io.quorummq.core.OneLine;
+import io.quorummq.core.Permission;
+import io.quorummq.core.artemis.extension.InternalQueues;
+import io.quorummq.core.artemis.storage.message.MessageMapper;
+import io.quorummq.core.management.Move;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.apache.activemq.artemis.core.server.MessageReference;
+import org.apache.activemq.artemis.core.server.Queue;
+
+/** Selects the messages to move in one transaction and determines the target of each. */
+final class MoveBatch {
+    private static final long BYTES_MAX = 1 << 20;
+
+    private final Move.Request request;
+    private final Operator operator;
+    private final long messagesMax;
+    private final List<MessageReference> refs = new ArrayList<>();
+    private final Map<Long, Queue> targets = new HashMap<>();
+
+    /** The reason why each target queue rejects messages, by queue name. Empty for queues that accept them. */
+    private final Map<String, String> refusals = new HashMap<>();
+
+    private long bytes;
+    private long skipped;
+    private String problem = "";
+
+    MoveBatch(Move.Request request, Operator operator, long messagesMax) {
+        this.request = request;
+        this.operator = operator;
+        this.messagesMax = messagesMax;
+    }
+
+    /** Adds selected messages until the batch is full. */
+    void fill(Iterator<MessageReference> messages, Predicate<MessageReference> isMeant) {
+        while (refs.size() < messagesMax && bytes < BYTES_MAX && messages.hasNext()) {
+            var ref = messages.next();
+            if (isMeant.test(ref)) {
+                offer(ref);
+            }
+        }
+    }
+
+    private void offer(MessageReference ref) {
+        var refusal = switch (request.kind()) {
+            case DISCARD -> "";
+            case MOVE -> direct(ref, request.target());
+            case REDRIVE ->
+                MessageMapper.deadLetter(ref.getMessage())
+                        .map(cause -> direct(ref, cause.sourceQueue()))
+                        .orElse("the message is not a dead letter, so a target queue is required");
+        };
+        if (refusal.isEmpty()) {
+            refs.add(ref);
+            bytes += ref.getMessage().getWholeMessageSize();
+        } else {
+            skipped++;
+            problem = refusal;
+        }
+    }
+
+    /** Assigns a target queue to the message. Returns why it cannot be moved there, or an empty string if it can. */
+    private String direct(MessageReference ref, String name) {
+        var target = operator.server().locateQueue(name);
+        // Validate the target, because a producer can put any origin into its message.
+        if (target == null
+                || !operator.reaches(target.getAddress())
+                || (target.isInternalQueue() && !InternalQueues.PUSH.include(target.getName()))
+                || InternalQueues.DELAY.include(target.getName())) {
+            return "queue " + OneLine.of(name, 200) + " does not exist";
+        }
+        targets.put(ref.getMessageID(), target);
+        var refusal = refusals.computeIfAbsent(
+                name,
+                first -> refusalOf(() -> operator.require("sourceQueue", name, Permission.SEND, target.getAddress())));
+        return refusal.isEmpty() ? refusalOf(() -> Transfers.requireSize(target, ref.getMessage())) : refusal;
+    }
+
+    private static String refusalOf(Runnable check) {
+        try {
+            check.run();
+            return "";
+        } catch (CmqException refusal) {
+            return refusal.message();
+        }
+    }
+
+    List<MessageReference> refs() {
+        return refs;
+    }
+
+    /** Returns the target queues by message id. */
+    Map<Long, Queue> targets() {
+        return targets;
+    }
+
+    long skipped() {
+        return skipped;
+    }
+
+    /** Returns why the most recently skipped message was skipped. */
+    String problem() {
+        return problem;
+    }
+}

@@ -1,0 +1,219 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.feature.management;
+
+import io.quorummq.core.Audit;
+import io.quorummq.core.CmqError;
+import io.quorummq.core.CmqException;
+import io.quorummq.core.Permission;
+import io.quorummq.core.artemis.queue.GateQueue;
+import io.quorummq.core.management.Move;
+import io.quorummq.core.management.Move.State;
+import io.quorummq.core.thread.FutureFailure;
+import io.quorummq.core.thread.Unattended;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.server.MessageReference;
+import org.apache.activemq.artemis.core.server.Queue;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Executes a move in batches. After each batch it waits until the batch is durable and the rate limit allows the next
+ * one, without blocking a thread.
+ */
+final class RunningMove {
+    private static final Logger LOG = LoggerFactory.getLogger(RunningMove.class);
+    private static final int BATCH_MAX = 500;
+    private static final int BATCHES_PER_SECOND = 10;
+
+    /**
+     * The number of scans of memory that must find nothing before pages are searched or the move ends, because the
+     * queue may be about to read more messages.
+     */
+    private static final int EMPTY_LOOKS = 3;
+
+    private final Move.Request request;
+    private final Operator operator;
+    private final Transfers transfers;
+    private final LongSupplier nanoTime;
+    private final Queue source;
+    private final Backlog backlog;
+    private final MessageSelector selector;
+
+    /**
+     * The id of the move, which is greater than the ids of all messages present at its start. Newer messages are
+     * excluded, or a message that fails again immediately would be moved forever.
+     */
+    private final long id;
+
+    private final long started;
+    private final CompletableFuture<Move> ended = new CompletableFuture<>();
+    private Iterator<MessageReference> page = Collections.emptyIterator();
+    private boolean hasPages = true;
+    private int emptyLooks;
+    private long moved;
+    private long skippedInMemory;
+    private long skippedOnPages;
+    private String problem = "";
+    private volatile Move progress;
+    private volatile boolean isCancelled;
+
+    /** Creates the move, and throws if the request is invalid or not permitted. */
+    RunningMove(Move.Request request, Operator operator, Transfers transfers, LongSupplier nanoTime) {
+        this.request = request;
+        this.operator = operator;
+        this.transfers = transfers;
+        this.nanoTime = nanoTime;
+        this.source = checkedSource(request, operator);
+        this.selector = new MessageSelector(request.selection());
+        this.id = operator.server().getStorageManager().generateID();
+        this.backlog = new Backlog(source);
+        this.started = transfers.clock().millis();
+        this.progress = as(State.RUNNING);
+    }
+
+    /**
+     * Validates the queues and permissions and returns the source queue. Also called before each batch, because they
+     * may have changed.
+     */
+    private static Queue checkedSource(Move.Request request, Operator operator) {
+        var queue = operator.queue("queueName", request.queue(), Permission.RECEIVE);
+        if (request.kind() == Move.Kind.MOVE
+                && operator.queue("targetQueue", request.target(), Permission.SEND)
+                        .getID()
+                        .equals(queue.getID())) {
+            throw CmqError.PARAMETERS_ERROR.because("targetQueue", request.target(), "a queue other than queueName");
+        }
+        return queue;
+    }
+
+    Move progress() {
+        return progress;
+    }
+
+    SimpleString address() {
+        return source.getAddress();
+    }
+
+    CompletionStage<Move> cancel() {
+        isCancelled = true;
+        return ended;
+    }
+
+    void goOn() {
+        var begun = nanoTime.getAsLong();
+        Unattended.whenDone(backlog.step(this::moveBatch).thenCompose(durable -> durable), (count, failure) -> {
+            if (count == null) {
+                fail(FutureFailure.cause(failure));
+            } else {
+                noteMoved(count, begun);
+            }
+        });
+    }
+
+    private CompletionStage<Integer> moveBatch() throws Exception {
+        if (source instanceof GateQueue gate
+                && (gate.isClosed() || gate.clearing().clearedBelow() > id)) {
+            isCancelled = true; // The purge or deletion iterates over the queue's pages on another thread.
+        }
+        if (isCancelled) {
+            return CompletableFuture.completedFuture(0);
+        }
+        if (!checkedSource(request, operator).getID().equals(source.getID())) {
+            throw CmqError.QUEUE_NOT_FOUND.because("queueName", request.queue());
+        }
+        var batch = batchOf(empty -> backlog.inMemory(all -> empty.fill(all, this::isMeant)));
+        skippedInMemory = batch.skipped();
+        if (!batch.refs().isEmpty()) {
+            emptyLooks = 0;
+            return transfers.move(source, backlog.take(batch.refs()), batch.targets(), false, operator.account());
+        }
+        emptyLooks++;
+        return emptyLooks >= EMPTY_LOOKS && hasPages ? moveFromPage() : CompletableFuture.completedFuture(0);
+    }
+
+    private CompletionStage<Integer> moveFromPage() throws Exception {
+        if (!page.hasNext()) {
+            hasPages = backlog.nextPage(number -> true);
+            if (!hasPages) {
+                emptyLooks = 0;
+                return CompletableFuture.completedFuture(0);
+            }
+            page = backlog.readPage().stream().filter(this::isMeant).toList().iterator();
+        }
+        var batch = batchOf(empty -> empty.fill(page, ref -> backlog.isUnread(ref) && isMeant(ref)));
+        skippedOnPages += batch.skipped();
+        return transfers.move(source, batch.refs(), batch.targets(), true, operator.account());
+    }
+
+    private MoveBatch batchOf(Consumer<MoveBatch> filling) {
+        var atOnce = Math.max(1, Math.min(BATCH_MAX, request.perSecond() / BATCHES_PER_SECOND));
+        var batch = new MoveBatch(request, operator, Math.min(atOnce, left()));
+        filling.accept(batch);
+        problem = batch.skipped() > 0 ? batch.problem() : problem;
+        return batch;
+    }
+
+    private boolean isMeant(MessageReference ref) {
+        return ref.getMessageID() < id && selector.test(ref);
+    }
+
+    private long left() {
+        var ids = request.selection().ids();
+        return Math.min(request.messagesMax(), ids.isEmpty() ? Long.MAX_VALUE : ids.size()) - moved;
+    }
+
+    private void noteMoved(int count, long begun) {
+        moved += count;
+        source.deliverAsync(); // The move has freed memory for paged messages.
+        if (left() == 0 || (!hasPages && emptyLooks >= EMPTY_LOOKS)) {
+            end(State.DONE);
+        } else if (isCancelled) {
+            end(State.CANCELLED);
+        } else {
+            progress = as(State.RUNNING);
+            var pause =
+                    Duration.ofSeconds(count).dividedBy(request.perSecond()).minusNanos(nanoTime.getAsLong() - begun);
+            Unattended.after(operator.server().getScheduledPool(), pause, this::goOn);
+        }
+    }
+
+    private void fail(Throwable cause) {
+        if (cause instanceof CmqException refusal) {
+            problem = refusal.message();
+        } else {
+            LOG.warn("Move {} failed", id, cause);
+            problem = "see the leader's log for the cause; each message is in one of the two queues";
+        }
+        end(State.FAILED);
+    }
+
+    private void end(State state) {
+        page = Collections.emptyIterator();
+        var last = as(state);
+        Audit.log(
+                operator.account(),
+                "move %d out of %s is %s: %d moved, %d skipped"
+                        .formatted(id, request.queue(), state, moved, last.skipped()));
+        progress = last;
+        ended.complete(last);
+    }
+
+    private Move as(State state) {
+        return new Move(
+                Long.toString(id),
+                request,
+                operator.account(),
+                started,
+                state,
+                moved,
+                skippedInMemory + skippedOnPages,
+                problem);
+    }
+}

@@ -1,0 +1,89 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.feature.push;
+
+import io.quorummq.core.artemis.extension.EnginePart;
+import io.quorummq.core.artemis.extension.InternalQueues;
+import io.quorummq.core.artemis.feature.topic.TopicEngine;
+import io.quorummq.core.artemis.queue.EngineContext;
+import io.quorummq.core.artemis.queue.GateQueue;
+import io.quorummq.core.push.PushListener;
+import io.quorummq.core.thread.Unattended;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.Queue;
+import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerQueuePlugin;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Passes the queues of HTTP push subscriptions to the listener that posts their messages, for as long as this engine
+ * runs.
+ */
+public final class PushQueues implements EnginePart, ActiveMQServerQueuePlugin {
+    private final ActiveMQServer server;
+    private final EngineContext context;
+    private final long bytesMax;
+    private final Duration pause;
+    private final Map<Long, LeasedPushes> open = new ConcurrentHashMap<>();
+    private volatile @Nullable PushListener listener;
+    private @Nullable ScheduledFuture<?> scan;
+
+    /**
+     * Creates the engine part without opening any queue yet.
+     *
+     * @param bytesMax the maximum backlog of one endpoint, in bytes
+     * @param pause the interval between scans for messages that are too old or exceed the backlog limit
+     */
+    public PushQueues(ActiveMQServer server, EngineContext context, long bytesMax, Duration pause) {
+        this.server = server;
+        this.context = context;
+        this.bytesMax = bytesMax;
+        this.pause = pause;
+    }
+
+    /** Passes all existing push queues to the listener, as well as every push queue that is created later. */
+    public void pushTo(PushListener pusher) {
+        listener = pusher;
+        context.queues().all().forEach(this::open);
+        scan = server.getScheduledPool()
+                .scheduleWithFixedDelay(this::scan, pause.toMillis(), pause.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    @Override
+    public void afterCreateQueue(Queue queue) {
+        if (queue instanceof GateQueue gate) {
+            open(gate);
+        }
+    }
+
+    private void open(GateQueue gate) {
+        var pusher = listener;
+        if (pusher == null) {
+            return;
+        }
+        var topics = context.part(TopicEngine.class);
+        InternalQueues.PUSH.id(gate.getName()).flatMap(topics::find).ifPresent(subscription -> {
+            var made = new LeasedPushes(server, context, gate, topics, subscription, pusher, bytesMax);
+            if (open.putIfAbsent(gate.getID(), made) == null) {
+                pusher.opened(made);
+            }
+        });
+    }
+
+    private void scan() {
+        open.values().removeIf(LeasedPushes::isClosed);
+        open.values()
+                .forEach(queue ->
+                        Unattended.logFailure(queue.giveUpOldest(), "discarding old messages from a push queue"));
+    }
+
+    @Override
+    public void close() {
+        if (scan != null) {
+            scan.cancel(false);
+        }
+    }
+}

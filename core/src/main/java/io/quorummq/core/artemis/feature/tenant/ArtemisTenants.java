@@ -1,0 +1,193 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.feature.tenant;
+
+import io.quorummq.core.CmqError;
+import io.quorummq.core.FeatureLevel;
+import io.quorummq.core.credential.Credentials;
+import io.quorummq.core.tenant.Quota;
+import io.quorummq.core.tenant.Tenant;
+import io.quorummq.core.tenant.TenantName;
+import io.quorummq.core.tenant.Tenants;
+import io.quorummq.core.tenant.Traffic;
+import io.quorummq.core.thread.Calls;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.apache.activemq.artemis.core.postoffice.Binding;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+
+/**
+ * Creates and deletes the tenants of an engine, sets their limits and reports their usage.
+ *
+ * @param operators tests whether the credential with a given ID may manage the whole broker
+ * @param control the executor on which queues are created and deleted sequentially
+ */
+public record ArtemisTenants(
+        ActiveMQServer server,
+        TenantEngine engine,
+        Credentials credentials,
+        Predicate<String> operators,
+        FeatureLevel level,
+        Calls control,
+        InstantSource clock)
+        implements Tenants {
+    private static final int TENANTS_MAX = 1000;
+
+    /** The name prefixes that the broker and its clients use for their own purposes. */
+    private static final List<String> RESERVED = List.of(
+            "quorummq", "activemq", "jms", "dlq", "exp", "expiryqueue", "virtualtopic", "consumer", "nondurable");
+
+    @Override
+    public TenantName actingFor(String account, Optional<TenantName> asked) {
+        var own = credentials
+                .find(account)
+                .orElseThrow(() -> CmqError.SECRET_ID_UNKNOWN.because("SecretId", account))
+                .tenant();
+        var acting = asked.orElse(own);
+        if (!acting.equals(own) && !isOperator(account)) {
+            throw CmqError.NO_PERMISSION.because("tenant", acting, own.value());
+        }
+        return engine.of(acting).name();
+    }
+
+    @Override
+    public boolean isOperator(String account) {
+        return operators.test(account);
+    }
+
+    @Override
+    public void admit(TenantName tenant, Traffic traffic) {
+        engine.of(tenant).rate().admit(traffic, Duration.ZERO);
+    }
+
+    @Override
+    public boolean exists(TenantName name) {
+        return engine.usages().containsKey(name);
+    }
+
+    @Override
+    public Tenant get(TenantName name) {
+        return engine.of(name).tenant();
+    }
+
+    @Override
+    public List<Figures> figures(Predicate<TenantName> wanted) {
+        return engine.usages().values().stream()
+                .filter(usage -> wanted.test(usage.name()))
+                .sorted(Comparator.comparing(usage -> usage.name().value()))
+                .map(usage -> figuresOf(usage, engine.holdingsOf(usage.name())))
+                .toList();
+    }
+
+    private static Figures figuresOf(TenantUsage usage, Holdings holdings) {
+        var used = new EnumMap<Quota, Long>(Quota.class);
+        used.put(Quota.QUEUES, holdings.queues());
+        used.put(Quota.TOPICS, holdings.topics());
+        used.put(Quota.SUBSCRIPTIONS, holdings.subscriptions());
+        used.put(Quota.CONNECTIONS, usage.connections());
+        used.put(Quota.LEASED, usage.hidden().leased());
+        used.put(Quota.DELAYED, usage.delayed());
+        return new Figures(
+                usage.tenant(), used, holdings.messages(), usage.rate().refused());
+    }
+
+    @Override
+    public CompletionStage<Void> create(Tenant tenant) {
+        return control.call(() -> {
+            requireUpgrade(tenant.name());
+            var queues = new DeadLetterQueues(server, tenant.name());
+            // Artemis creates queues under this lock, so no queue can appear between the check and the change of
+            // ownership.
+            synchronized (server.getPostOffice()) {
+                requireFree(tenant.name());
+                engine.store(new Tenant(tenant.name(), tenant.limits(), clock.millis()));
+                queues.serve(queues.match());
+            }
+            queues.create();
+            return null;
+        });
+    }
+
+    private void requireFree(TenantName name) {
+        var wildcards = server.getConfiguration().getWildcardConfiguration();
+        require(!exists(name), name, "a different name, because this tenant already exists");
+        require(!RESERVED.contains(name.value()), name, "any name except " + RESERVED);
+        require(engine.usages().size() <= TENANTS_MAX, name, "at most " + TENANTS_MAX + " tenants");
+        require(
+                wildcards.getDelimiter() == '.',
+                name,
+                "tenants only if the delimiter in <wildcard-addresses> is a dot");
+        require(server.getConfiguration().isSecurityEnabled(), name, "tenants only if <security-enabled> is true");
+        Stream.concat(
+                        server.getPostOffice().getAddresses().stream(),
+                        server.getPostOffice().getAllBindings().map(Binding::getUniqueName))
+                .forEach(taken -> require(
+                        !TenantName.namedBy(taken.toString()).equals(name),
+                        name,
+                        "a different name, because it conflicts with the existing address or queue " + taken));
+        if (!engine.owners().areSeveral()) {
+            server.getPostOffice()
+                    .getAllBindings()
+                    .forEach(binding -> require(
+                            !Owners.spansAll(binding.getAddress().toString(), wildcards),
+                            name,
+                            "a first tenant only when there is no subscription to " + binding.getAddress()
+                                    + ", which would receive the tenant's messages"));
+        }
+    }
+
+    @Override
+    public CompletionStage<Void> limit(TenantName name, Map<Quota, Long> changes) {
+        return control.call(() -> {
+            requireUpgrade(name);
+            engine.store(engine.of(name).tenant().with(changes));
+            return null;
+        });
+    }
+
+    @Override
+    public CompletionStage<Void> delete(TenantName name) {
+        return control.call(() -> {
+            require(!engine.of(name).name().isDefault(), name, "any tenant except the default tenant");
+            credentials
+                    .anyOf(name)
+                    .ifPresent(credential -> require(
+                            false,
+                            name,
+                            "a tenant without credentials; this one has credential " + credential.secretId()));
+            var left = engine.holdingsOf(name);
+            require(
+                    left.queues() + left.topics() + left.messages() == 0,
+                    name,
+                    "an empty tenant; this one has " + left.queues() + " queues, " + left.topics() + " topics and "
+                            + left.messages() + " messages");
+            server.getAddressSettingsRepository().removeMatch(left.deadLetters().match());
+            for (var address : left.addresses()) {
+                server.removeAddressInfo(address, null, true);
+            }
+            engine.remove(name);
+            return null;
+        });
+    }
+
+    private void requireUpgrade(TenantName name) {
+        require(
+                level.allows(FeatureLevel.TOPICS),
+                name,
+                "tenants only after every node has been upgraded to support them; 'quorummq cluster"
+                        + " status' lists the older nodes");
+    }
+
+    private static void require(boolean holds, TenantName name, String allowed) {
+        if (!holds) {
+            throw CmqError.PARAMETERS_ERROR.because("tenant", name, allowed);
+        }
+    }
+}

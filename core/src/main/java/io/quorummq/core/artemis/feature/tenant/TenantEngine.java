@@ -1,0 +1,203 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.feature.tenant;
+
+import io.quorummq.core.CmqError;
+import io.quorummq.core.artemis.extension.EnginePart;
+import io.quorummq.core.artemis.limit.QueueLimit;
+import io.quorummq.core.tenant.Quota;
+import io.quorummq.core.tenant.Tenant;
+import io.quorummq.core.tenant.TenantName;
+import io.quorummq.core.visibility.HiddenTotals;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.activemq.artemis.api.core.QueueConfiguration;
+import org.apache.activemq.artemis.api.core.RoutingType;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.Queue;
+import org.apache.activemq.artemis.core.server.impl.AddressInfo;
+import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerAddressPlugin;
+import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerBasePlugin;
+
+/** Manages the tenants while this node is the leader, and rejects operations that exceed a tenant's limits. */
+public final class TenantEngine implements EnginePart, ActiveMQServerAddressPlugin {
+    private final ActiveMQServer server;
+    private final Owners owners;
+    private final HiddenTotals hidden;
+    private final TenantRecords records;
+    private final Census census;
+    private final QueueLimit queueLimit;
+    private final Map<TenantName, TenantUsage> usages = new ConcurrentHashMap<>();
+    private volatile boolean isRead;
+
+    public TenantEngine(ActiveMQServer server, Owners owners, HiddenTotals hidden, QueueLimit queueLimit) {
+        this.queueLimit = queueLimit;
+        this.server = server;
+        this.owners = owners;
+        this.hidden = hidden;
+        this.records = new TenantRecords(server::getStorageManager);
+        this.census = new Census(server, owners);
+        put(new Tenant(TenantName.DEFAULT, Map.of()));
+    }
+
+    /**
+     * Returns the plugins, with the resource tracker first because it needs to resolve the owner of a removed address.
+     */
+    @Override
+    public List<ActiveMQServerBasePlugin> plugins() {
+        return List.of(census, this);
+    }
+
+    /** Reads the stored tenants. Must run before the first queue is created, because each queue looks up its tenant. */
+    private void read() {
+        if (!isRead) {
+            isRead = true;
+            records.all().forEach(this::put);
+        }
+    }
+
+    private void put(Tenant tenant) {
+        usages.computeIfAbsent(tenant.name(), name -> new TenantUsage(tenant, hidden))
+                .change(tenant);
+        owners.add(tenant.name());
+    }
+
+    @Override
+    public void load() {
+        read();
+        census.recount();
+        deadLetterQueues().forEach(queues -> queues.serve(queues.match()));
+    }
+
+    /**
+     * Creates missing dead-letter queues. The previous leader may have stopped after storing a tenant but before
+     * creating its queues.
+     */
+    @Override
+    public void start() {
+        try {
+            for (var queues : deadLetterQueues()) {
+                queues.create();
+            }
+        } catch (Exception e) {
+            throw new IllegalStateException("failed to create the dead-letter queues of the tenants", e);
+        }
+    }
+
+    private List<DeadLetterQueues> deadLetterQueues() {
+        return usages.keySet().stream()
+                .filter(name -> !name.isDefault())
+                .map(name -> new DeadLetterQueues(server, name))
+                .toList();
+    }
+
+    public Owners owners() {
+        return owners;
+    }
+
+    Map<TenantName, TenantUsage> usages() {
+        return usages;
+    }
+
+    /** Returns the tenant's usage, or fails with error 4000/10110 if the tenant does not exist. */
+    public TenantUsage of(TenantName name) {
+        var usage = usages.get(name);
+        if (usage == null) {
+            throw CmqError.PARAMETERS_ERROR.because("tenant", name, "a tenant that 'quorummq tenant list' shows");
+        }
+        return usage;
+    }
+
+    /** Returns the usage of the tenant that owns the address. */
+    public TenantUsage at(SimpleString address) {
+        read();
+        return of(owners.of(address.toString()));
+    }
+
+    void store(Tenant tenant) throws Exception {
+        records.store(tenant);
+        put(tenant);
+    }
+
+    void remove(TenantName name) throws Exception {
+        records.delete(name);
+        owners.remove(name);
+        of(name).delete();
+        usages.remove(name);
+        census.forget(name);
+    }
+
+    /** Rejects a new queue or subscription if it, or its topic, would exceed a limit of its tenant or of the broker. */
+    public void requireRoom(QueueConfiguration queue) {
+        var usage = at(queue.getAddress());
+        if (server.locateQueue(queue.getName()) != null) {
+            return;
+        }
+        var routing = Objects.requireNonNullElseGet(
+                queue.getRoutingType(),
+                () -> server.getAddressSettingsRepository()
+                        .getMatch(queue.getAddress().toString())
+                        .getDefaultQueueRoutingType());
+        if (routing == RoutingType.MULTICAST) {
+            requireRoomForTopic(queue.getAddress());
+            requireRoomForSubscription(queue.getAddress());
+        } else {
+            usage.require(Quota.QUEUES, () -> holdingsOf(usage.name()).queues() + 1);
+            queueLimit.requireRoomAt(queue.getAddress(), CmqError.TOO_MANY_QUEUES);
+        }
+    }
+
+    public void requireRoomForTopic(SimpleString address) {
+        var known = server.getAddressInfo(address);
+        if (known == null || !known.getRoutingTypes().contains(RoutingType.MULTICAST)) {
+            var usage = at(address);
+            usage.require(Quota.TOPICS, () -> holdingsOf(usage.name()).topics() + 1);
+            queueLimit.requireRoomForTopic(address);
+        }
+    }
+
+    public void requireRoomForSubscription(SimpleString topic) {
+        var usage = at(topic);
+        usage.require(Quota.SUBSCRIPTIONS, () -> holdingsOf(usage.name()).subscriptions() + 1);
+        queueLimit.requireRoomAt(topic, CmqError.TOO_MANY_SUBSCRIPTIONS);
+    }
+
+    /** Records a queue update. This must be called explicitly, because Artemis has no plugin callback for it. */
+    public void afterUpdateQueue(Queue queue) {
+        census.afterUpdateQueue(queue);
+    }
+
+    Holdings holdingsOf(TenantName name) {
+        return census.of(name);
+    }
+
+    /**
+     * Assigns a generated address that does not exist yet to the tenant, until the address is removed. Returns whether
+     * it was assigned.
+     */
+    public boolean claim(SimpleString address, TenantName tenant) {
+        var name = address.toString();
+        var isClaimed = !tenant.isDefault()
+                && Owners.isRandom(name)
+                && server.getAddressInfo(address) == null
+                && owners.claim(name, tenant);
+        if (isClaimed) {
+            new DeadLetterQueues(server, tenant).serve(name);
+        }
+        return isClaimed;
+    }
+
+    /** Releases the claim on an address, unless the address exists. */
+    public void release(SimpleString address) {
+        if (server.getAddressInfo(address) == null && owners.release(address.toString())) {
+            server.getAddressSettingsRepository().removeMatch(address.toString());
+        }
+    }
+
+    @Override
+    public void afterRemoveAddress(SimpleString address, AddressInfo removed) {
+        release(address);
+    }
+}

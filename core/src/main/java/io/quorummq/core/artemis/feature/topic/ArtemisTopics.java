@@ -1,0 +1,177 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.feature.topic;
+
+import io.quorummq.core.Permission;
+import io.quorummq.core.artemis.extension.Ids;
+import io.quorummq.core.artemis.feature.tenant.TenantEngine;
+import io.quorummq.core.artemis.queue.send.Room;
+import io.quorummq.core.artemis.queue.send.SendLimits;
+import io.quorummq.core.artemis.security.CallerPermissions;
+import io.quorummq.core.message.MessageId;
+import io.quorummq.core.thread.Calls;
+import io.quorummq.core.topic.FilterType;
+import io.quorummq.core.topic.PublishedMessage;
+import io.quorummq.core.topic.Subscription;
+import io.quorummq.core.topic.SubscriptionFilter;
+import io.quorummq.core.topic.SubscriptionName;
+import io.quorummq.core.topic.Target;
+import io.quorummq.core.topic.Topic;
+import io.quorummq.core.topic.TopicBroker;
+import io.quorummq.core.topic.TopicName;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import org.apache.activemq.artemis.api.core.RoutingType;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.Queue;
+
+/** Implements CMQ topics on the addresses of an embedded Artemis server. */
+public final class ArtemisTopics implements TopicBroker {
+    private final ActiveMQServer server;
+    private final TopicCatalog catalog;
+    private final TenantEngine tenants;
+    private final Subscriptions subscriptions;
+    private final CallerPermissions permissions;
+    private final Publisher publisher;
+    private final InstantSource clock;
+    private final Calls control;
+
+    /**
+     * Creates the topic broker.
+     *
+     * @param control runs changes sequentially; they block on disk writes
+     */
+    public ArtemisTopics(
+            ActiveMQServer server,
+            TopicEngine engine,
+            CallerPermissions permissions,
+            SendLimits limits,
+            InstantSource clock,
+            Calls control) {
+        this.server = server;
+        this.catalog = engine.catalog();
+        this.tenants = engine.tenants();
+        this.subscriptions = engine.subscriptions();
+        this.permissions = permissions;
+        this.publisher = new Publisher(server, engine.subscribers(), new Room(server, limits), clock);
+        this.clock = clock;
+        this.control = control;
+    }
+
+    @Override
+    public List<Topic> topics() {
+        return catalog.all();
+    }
+
+    @Override
+    public Optional<Topic> find(TopicName name) {
+        return catalog.find(name);
+    }
+
+    @Override
+    public Optional<String> lacking(String account, Permission permission, TopicName topic) {
+        return permissions.lacking(account, permission, TopicCatalog.addressOf(topic));
+    }
+
+    @Override
+    public CompletionStage<Topic> create(
+            TopicName name, String owner, int maxMessageBytes, FilterType filterType, boolean trace) {
+        return control.call(() -> catalog.create(name, owner, maxMessageBytes, filterType, trace));
+    }
+
+    @Override
+    public CompletionStage<Topic> update(Topic topic, int maxMessageBytes, boolean trace) {
+        return control.call(() -> catalog.store(new Topic(
+                topic.name(),
+                topic.id(),
+                topic.owner(),
+                maxMessageBytes,
+                topic.filterType(),
+                trace,
+                topic.created(),
+                now())));
+    }
+
+    @Override
+    public CompletionStage<Void> delete(Topic topic) {
+        return control.call(() -> {
+            catalog.delete(topic);
+            return null;
+        });
+    }
+
+    @Override
+    public List<Subscription> subscriptions(Topic topic) {
+        return subscriptions.of(topic.name());
+    }
+
+    @Override
+    public CompletionStage<Subscription> subscribe(
+            Topic topic, SubscriptionName name, String owner, Target target, SubscriptionFilter filter) {
+        return control.call(() -> {
+            tenants.requireRoomForSubscription(TopicCatalog.addressOf(topic.name()));
+            catalog.keep(topic);
+            var now = now();
+            var id = Ids.of("subsc-", server.getStorageManager().generateID());
+            var made = new Subscription(topic.name(), name, id, owner, target, filter, now, now);
+            subscriptions.add(made);
+            return made;
+        });
+    }
+
+    @Override
+    public CompletionStage<Subscription> update(Subscription subscription, Target target, SubscriptionFilter filter) {
+        return control.call(() -> {
+            var changed = new Subscription(
+                    subscription.topic(),
+                    subscription.name(),
+                    subscription.id(),
+                    subscription.owner(),
+                    target,
+                    filter,
+                    subscription.created(),
+                    now());
+            subscriptions.change(changed);
+            return changed;
+        });
+    }
+
+    @Override
+    public CompletionStage<Void> delete(Subscription subscription) {
+        return control.call(() -> {
+            subscriptions.remove(subscription);
+            return null;
+        });
+    }
+
+    @Override
+    public long count(Subscription subscription) {
+        return subscriptions.queueOf(subscription).map(Queue::getMessageCount).orElse(0L);
+    }
+
+    @Override
+    public long count(Topic topic) {
+        return server.getPostOffice()
+                .getAllBindings()
+                .filter(binding -> binding.getAddress().equals(TopicCatalog.addressOf(topic.name())))
+                .map(binding -> binding.getBindable())
+                .filter(bound -> bound instanceof Queue queue && queue.getRoutingType() == RoutingType.MULTICAST)
+                .mapToLong(bound -> ((Queue) bound).getMessageCount())
+                .sum();
+    }
+
+    @Override
+    public CompletionStage<List<MessageId>> publish(Topic topic, List<PublishedMessage> messages) {
+        tenants.of(topic.name().tenant())
+                .rate()
+                .sent(() -> messages.stream().mapToLong(PublishedMessage::size).sum());
+        return publisher.publish(topic.name(), messages);
+    }
+
+    /** Returns the current time with the millisecond precision in which it is stored. */
+    private Instant now() {
+        return Instant.ofEpochMilli(clock.millis());
+    }
+}

@@ -1,0 +1,158 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.feature.topic;
+
+import io.quorummq.core.artemis.extension.QueueAddress;
+import io.quorummq.core.artemis.queue.send.DurableForm;
+import io.quorummq.core.artemis.storage.message.MessageMapper;
+import io.quorummq.core.message.QueueName;
+import java.time.InstantSource;
+import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.api.core.RoutingType;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.filter.Filter;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.ComponentConfigurationRoutingType;
+import org.apache.activemq.artemis.core.server.Divert;
+import org.apache.activemq.artemis.core.server.RoutingContext;
+import org.apache.activemq.artemis.core.server.impl.RoutingContextImpl;
+import org.apache.activemq.artemis.core.server.transformer.Transformer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Copies each message that is published to a topic into a queue. Artemis' own diverts support only text filters and
+ * cannot distinguish a queue from a topic of the same name.
+ */
+final class QueueForwarder implements Divert {
+    private final ActiveMQServer server;
+    private final InstantSource clock;
+    private final SimpleString name;
+    private final SimpleString topic;
+    private final Filter filter;
+    private volatile SimpleString queue;
+
+    QueueForwarder(
+            ActiveMQServer server,
+            InstantSource clock,
+            SimpleString name,
+            SimpleString topic,
+            QueueName queue,
+            Filter filter) {
+        this.server = server;
+        this.clock = clock;
+        this.name = name;
+        this.topic = topic;
+        this.queue = QueueAddress.of(queue);
+        this.filter = filter;
+    }
+
+    /** Routes a copy of the message to the queue, in the publisher's transaction if there is one. */
+    @Override
+    public void route(Message message, RoutingContext context) throws Exception {
+        context.setReusable(false);
+        if (context.getRoutingType() != RoutingType.MULTICAST && !isForTopicAlone(context)) {
+            return;
+        }
+        var target = queue;
+        makeAgain(target);
+        var copy = message.copy(server.getStorageManager().generateID());
+        copy.setAddress(target);
+        copy.setRoutingType(RoutingType.ANYCAST);
+        copy.removeExtraBytesProperty(Message.HDR_ROUTE_TO_IDS);
+        MessageMapper.stamp(copy, clock.millis());
+        if (message.isDurable() && !copy.isDurable()) {
+            // The copy of a large message is decoded again from the bytes that its producer sent.
+            DurableForm.give(copy);
+        }
+        copy.reencode();
+        var toQueue = new RoutingContextImpl(context.getTransaction()).setRoutingType(RoutingType.ANYCAST);
+        toQueue.setReusable(false);
+        // Two topics may feed one queue, and each copy is a separate message regardless of the producer's duplicate ID.
+        toQueue.setDuplicateDetection(false);
+        server.getPostOffice().route(copy, toQueue, false);
+    }
+
+    /**
+     * Returns whether the message has no routing type and can only be meant for the topic, because the address has no
+     * queue.
+     */
+    private boolean isForTopicAlone(RoutingContext context) throws Exception {
+        return context.getRoutingType() == null
+                && server.getPostOffice().getDirectBindings(topic).stream().noneMatch(Subscribers::isQueue);
+    }
+
+    /** Re-creates the target queue if it is missing. Artemis deletes an auto-created queue when it is unused. */
+    private void makeAgain(SimpleString target) throws Exception {
+        if (server.locateQueue(target) == null) {
+            server.createQueue(QueueAddress.queue(target), true);
+        }
+    }
+
+    @Override
+    public void routeWithAck(Message message, RoutingContext context) throws Exception {
+        route(message, context);
+    }
+
+    @Override
+    public SimpleString getAddress() {
+        return topic;
+    }
+
+    @Override
+    public Filter getFilter() {
+        return filter;
+    }
+
+    @Override
+    public boolean isExclusive() {
+        return false;
+    }
+
+    @Override
+    public SimpleString getUniqueName() {
+        return name;
+    }
+
+    @Override
+    public SimpleString getRoutingName() {
+        return name;
+    }
+
+    @Override
+    public @Nullable Transformer getTransformer() {
+        return null;
+    }
+
+    @Override
+    public SimpleString getForwardAddress() {
+        return queue;
+    }
+
+    @Override
+    public ComponentConfigurationRoutingType getRoutingType() {
+        return ComponentConfigurationRoutingType.ANYCAST;
+    }
+
+    @Override
+    public void setFilter(Filter other) {
+        throw unchangeable();
+    }
+
+    @Override
+    public void setTransformer(Transformer transformer) {
+        throw unchangeable();
+    }
+
+    @Override
+    public void setForwardAddress(SimpleString address) {
+        queue = address;
+    }
+
+    @Override
+    public void setRoutingType(ComponentConfigurationRoutingType type) {
+        throw unchangeable();
+    }
+
+    private IllegalStateException unchangeable() {
+        return new IllegalStateException(name + " is a CMQ subscription and can be changed only through the CMQ API");
+    }
+}

@@ -1,0 +1,207 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.feature.topic;
+
+import io.quorummq.core.CmqError;
+import io.quorummq.core.FeatureLevel;
+import io.quorummq.core.Limits;
+import io.quorummq.core.artemis.extension.Ids;
+import io.quorummq.core.artemis.feature.tenant.TenantEngine;
+import io.quorummq.core.topic.FilterType;
+import io.quorummq.core.topic.Topic;
+import io.quorummq.core.topic.TopicName;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.activemq.artemis.api.core.RoutingType;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.impl.AddressInfo;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The catalog of topics. Every multicast address is a topic, regardless of how it was created, and some topics also
+ * have stored CMQ attributes.
+ */
+final class TopicCatalog {
+    private static final Logger LOG = LoggerFactory.getLogger(TopicCatalog.class);
+
+    private final ActiveMQServer server;
+    private final TopicRecords records;
+    private final TenantEngine tenants;
+    private final InstantSource clock;
+    private final FeatureLevel level;
+    /** The stored topics, keyed by name. */
+    private final Map<String, Topic> told = new ConcurrentHashMap<>();
+
+    TopicCatalog(
+            ActiveMQServer server,
+            TopicRecords records,
+            InstantSource clock,
+            FeatureLevel level,
+            TenantEngine tenants) {
+        this.tenants = tenants;
+        this.server = server;
+        this.records = records;
+        this.clock = clock;
+        this.level = level;
+    }
+
+    /** Loads the stored topics. This runs before Artemis' first scan for unused addresses. */
+    void load() throws Exception {
+        for (var topic : records.topics()) {
+            told.put(topic.name().address(), topic);
+            keepAddress(topic.name());
+        }
+    }
+
+    static SimpleString addressOf(TopicName topic) {
+        return SimpleString.of(topic.address());
+    }
+
+    /** Returns all topics, ordered by name. */
+    List<Topic> all() {
+        return server.getPostOffice().getAddresses().stream()
+                .flatMap(address -> TopicName.at(address.toString()).stream())
+                .filter(name -> name.tenant().equals(tenants.owners().of(name.address())))
+                .flatMap(name -> exact(name).stream())
+                .sorted(Comparator.comparing(topic -> topic.name().address(), String.CASE_INSENSITIVE_ORDER))
+                .toList();
+    }
+
+    /** Returns the topic with exactly this name, or else the one whose name differs only in case. */
+    Optional<Topic> find(TopicName name) {
+        return exact(name)
+                .or(() -> all().stream()
+                        .filter(topic -> topic.name().matches(name))
+                        .findFirst());
+    }
+
+    private Optional<Topic> exact(TopicName name) {
+        var address = server.getAddressInfo(addressOf(name));
+        if (address == null
+                || address.isTemporary()
+                || address.isInternal()
+                || !address.getRoutingTypes().contains(RoutingType.MULTICAST)) {
+            return Optional.empty();
+        }
+        var kept = told.get(name.address());
+        return Optional.of(kept == null ? untold(name, address) : kept);
+    }
+
+    private static Topic untold(TopicName name, AddressInfo address) {
+        var created = Instant.ofEpochMilli(address.getCreatedTimestamp());
+        return new Topic(
+                name, id(address), "", Limits.DEFAULT.messageBytes(), FilterType.TAGS, false, created, created);
+    }
+
+    private static String id(AddressInfo address) {
+        return Ids.of("topic-", address.getId());
+    }
+
+    Topic create(TopicName name, String owner, int maxMessageBytes, FilterType filterType, boolean trace)
+            throws Exception {
+        if (exact(name).isPresent()) {
+            throw CmqError.TOPIC_EXISTS.exception();
+        }
+        requireAllToKnowTopics(name);
+        tenants.requireRoomForTopic(addressOf(name));
+        var now = Instant.ofEpochMilli(clock.millis());
+        var id = Ids.of("topic-", server.getStorageManager().generateID());
+        return store(new Topic(name, id, owner, maxMessageBytes, filterType, trace, now, now));
+    }
+
+    /**
+     * Stores the topic so that it exists until it is deleted explicitly. A topic that JMS created would otherwise be
+     * removed with its last subscriber.
+     */
+    void keep(Topic topic) throws Exception {
+        if (!isKept(addressOf(topic.name()))) {
+            store(topic);
+        }
+    }
+
+    /** Returns whether the topic at this address is stored and therefore remains when it is unused. */
+    boolean isKept(SimpleString address) {
+        return told.containsKey(address.toString());
+    }
+
+    boolean isTraced(SimpleString address) {
+        var topic = told.get(address.toString());
+        return topic != null && topic.trace();
+    }
+
+    Topic store(Topic topic) throws Exception {
+        requireAllToKnowTopics(topic.name());
+        keepAddress(topic.name());
+        records.store(topic);
+        told.put(topic.name().address(), topic);
+        return topic;
+    }
+
+    /**
+     * Throws unless all nodes support topics, because a leader that runs an older version would bypass the
+     * subscriptions when publishing.
+     */
+    private void requireAllToKnowTopics(TopicName name) {
+        if (!level.allows(FeatureLevel.TOPICS)) {
+            throw CmqError.PARAMETERS_ERROR.because(
+                    "topicName",
+                    name,
+                    "topics only after every node of the cluster supports them. Install this version"
+                            + " on all nodes first; 'quorummq cluster status' lists the older nodes");
+        }
+    }
+
+    /** Ensures that the topic's multicast address exists permanently. A queue may share the address. */
+    private void keepAddress(TopicName name) throws Exception {
+        var address = addressOf(name);
+        var known = server.getAddressInfo(address);
+        if (known == null) {
+            server.addAddressInfo(new AddressInfo(address, RoutingType.MULTICAST).setAutoCreated(false));
+            return;
+        }
+        known.setAutoCreated(false); // Otherwise, Artemis deletes the address when it is unused.
+        var both = EnumSet.copyOf(known.getRoutingTypes());
+        if (both.add(RoutingType.MULTICAST)) {
+            server.updateAddressInfo(address, both);
+        }
+    }
+
+    /** Deletes the topic but keeps a queue of the same name. */
+    void delete(Topic topic) throws Exception {
+        var address = addressOf(topic.name());
+        var bindings = server.getPostOffice().getDirectBindings(address);
+        if (bindings.stream().anyMatch(binding -> !Subscribers.isQueue(binding))) {
+            throw CmqError.TOPIC_HAS_SUBSCRIPTIONS.because("topicName", topic.name());
+        }
+        told.remove(topic.name().address());
+        records.delete(topic);
+        if (bindings.isEmpty()) {
+            server.removeAddressInfo(address, null);
+        } else {
+            server.updateAddressInfo(address, EnumSet.of(RoutingType.ANYCAST));
+        }
+    }
+
+    /** Deletes the stored topic. Must be called after its address was removed. */
+    void forget(SimpleString address) {
+        var topic = told.remove(address.toString());
+        if (topic != null) {
+            try {
+                records.delete(topic);
+            } catch (Exception e) {
+                LOG.warn(
+                        "Failed to delete the record of topic {} after its address was removed. The topic will"
+                                + " reappear at the next start.",
+                        address,
+                        e);
+            }
+        }
+    }
+}

@@ -1,0 +1,185 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.feature.topic;
+
+import io.quorummq.core.artemis.extension.EnginePart;
+import io.quorummq.core.artemis.extension.InternalQueues;
+import io.quorummq.core.artemis.feature.tenant.TenantEngine;
+import io.quorummq.core.artemis.feature.trace.TracedTopics;
+import io.quorummq.core.artemis.queue.EngineContext;
+import io.quorummq.core.artemis.queue.GateQueue;
+import io.quorummq.core.artemis.queue.catalog.DeletionRules;
+import io.quorummq.core.artemis.queue.catalog.QueueLookup;
+import io.quorummq.core.artemis.queue.send.Room;
+import io.quorummq.core.artemis.queue.send.SendLimits;
+import io.quorummq.core.topic.Subscription;
+import io.quorummq.core.topic.Topic;
+import io.quorummq.core.topic.TopicName;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.apache.activemq.artemis.api.core.RoutingType;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.filter.Filter;
+import org.apache.activemq.artemis.core.security.SecurityAuth;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.Queue;
+import org.apache.activemq.artemis.core.server.impl.AddressInfo;
+import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerAddressPlugin;
+import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerBasePlugin;
+import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerQueuePlugin;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Restores topics and subscriptions on each new leader before the first message is accepted. */
+public final class TopicEngine implements EnginePart, ActiveMQServerQueuePlugin, ActiveMQServerAddressPlugin {
+    private static final Logger LOG = LoggerFactory.getLogger(TopicEngine.class);
+
+    private final ActiveMQServer server;
+    private final TopicCatalog catalog;
+    private final TenantEngine tenants;
+    private final Subscriptions subscriptions;
+    private final Subscribers subscribers;
+    private final PublishRules rules;
+    private boolean isRead;
+
+    public TopicEngine(ActiveMQServer server, EngineContext context, SendLimits limits, TenantEngine tenants) {
+        this.tenants = tenants;
+        this.server = server;
+        var clock = context.clock();
+        var records = new TopicRecords(server::getStorageManager);
+        this.catalog = new TopicCatalog(server, records, clock, context.level(), tenants);
+        this.subscriptions = new Subscriptions(server, records, clock);
+        var lookup = new QueueLookup(server, context.queues());
+        this.subscribers = new Subscribers(server, lookup, new Room(server, limits), clock);
+        this.rules = new PublishRules(subscribers, limits, clock);
+    }
+
+    /** Returns the view of the topics that message tracing needs. */
+    public TracedTopics traced() {
+        return new TopicsOfTraces(catalog, subscriptions);
+    }
+
+    TenantEngine tenants() {
+        return tenants;
+    }
+
+    TopicCatalog catalog() {
+        return catalog;
+    }
+
+    Subscriptions subscriptions() {
+        return subscriptions;
+    }
+
+    Subscribers subscribers() {
+        return subscribers;
+    }
+
+    /**
+     * Adds the multicast routing type to an address declared in broker.xml if the address is a stored topic. The file
+     * may declare only the queue on that address.
+     */
+    public void settle(AddressInfo declared) {
+        if (catalog.isKept(declared.getName())) {
+            declared.addRoutingType(RoutingType.MULTICAST);
+        }
+    }
+
+    /** Returns the CMQ subscriptions of all topics in no particular order. */
+    public Stream<Subscription> all() {
+        return subscriptions.all();
+    }
+
+    /** Returns the current state of the subscription with the given ID. */
+    public Optional<Subscription> find(String id) {
+        return subscriptions.find(id);
+    }
+
+    /**
+     * Returns the ID of the credential that created the topic, or an empty string for a topic created over JMS or AMQP.
+     */
+    public String ownerOf(TopicName topic) {
+        return catalog.find(topic).map(Topic::owner).orElse("");
+    }
+
+    /** Returns the queue of messages waiting to be pushed, if the subscription is a push subscription. */
+    public Optional<GateQueue> queueOf(Subscription subscription) {
+        return subscriptions.queueOf(subscription);
+    }
+
+    @Override
+    public Optional<Filter> filterOf(SimpleString queue) {
+        read();
+        return subscriptions.filterOf(queue);
+    }
+
+    private void read() {
+        if (!isRead) {
+            isRead = true;
+            subscriptions.read();
+        }
+    }
+
+    @Override
+    public void load() {
+        read();
+        try {
+            catalog.load();
+            subscriptions.load();
+        } catch (Exception e) {
+            throw new IllegalStateException("failed to load the stored topics and subscriptions", e);
+        }
+    }
+
+    @Override
+    public List<ActiveMQServerBasePlugin> plugins() {
+        return List.of(rules, this);
+    }
+
+    /**
+     * Deletes the subscriptions that forward to the queue, because they would re-create it. This plugin is called last,
+     * so no other plugin can still reject the deletion.
+     */
+    @Override
+    public void beforeDestroyQueue(
+            Queue queue,
+            SecurityAuth session,
+            boolean checkConsumerCount,
+            boolean removeConsumers,
+            boolean autoDeleteAddress) {
+        if (queue.getRoutingType() == RoutingType.ANYCAST
+                && !DeletionRules.isOfUnused(queue, checkConsumerCount, autoDeleteAddress)) {
+            subscriptions.endThoseTo(queue.getName());
+        }
+    }
+
+    /**
+     * Deletes the topic and the subscriptions of a removed address. Artemis never auto-deletes the address of a stored
+     * topic, so an administrator must have removed it.
+     */
+    @Override
+    public void afterRemoveAddress(SimpleString address, AddressInfo removed) {
+        subscriptions.endThoseOf(address);
+        catalog.forget(address);
+    }
+
+    /** Deletes the push queues of subscriptions that were never stored or have been deleted. */
+    @Override
+    public void start() {
+        server.getPostOffice()
+                .getAllBindings()
+                .map(binding -> binding.getUniqueName())
+                .filter(name -> InternalQueues.PUSH.include(name)
+                        && subscriptions.filterOf(name).isEmpty())
+                .toList()
+                .forEach(this::deleteLeftover);
+    }
+
+    private void deleteLeftover(SimpleString queue) {
+        try {
+            server.destroyQueue(queue, null, false, true, false);
+        } catch (Exception e) {
+            LOG.warn("Failed to delete leftover queue {} of a deleted subscription", queue, e);
+        }
+    }
+}

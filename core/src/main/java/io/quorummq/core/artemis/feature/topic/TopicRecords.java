@@ -1,0 +1,174 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.feature.topic;
+
+import io.quorummq.core.artemis.extension.KeyValueRecords;
+import io.quorummq.core.message.QueueName;
+import io.quorummq.core.topic.BindingKey;
+import io.quorummq.core.topic.ContentFormat;
+import io.quorummq.core.topic.FilterType;
+import io.quorummq.core.topic.RetryPolicy;
+import io.quorummq.core.topic.SignatureKey;
+import io.quorummq.core.topic.Subscription;
+import io.quorummq.core.topic.SubscriptionFilter;
+import io.quorummq.core.topic.SubscriptionName;
+import io.quorummq.core.topic.Tags;
+import io.quorummq.core.topic.Target;
+import io.quorummq.core.topic.Topic;
+import io.quorummq.core.topic.TopicName;
+import java.net.URI;
+import java.util.List;
+import java.util.function.Supplier;
+import org.apache.activemq.artemis.core.persistence.StorageManager;
+
+/** Stores topics and subscriptions. Every change is durable when its method returns. */
+final class TopicRecords {
+    private static final String ENDED = "ended";
+    private static final String KEY_ENCODED = "signatureKeyEncoded";
+
+    private final KeyValueRecords topics;
+    private final KeyValueRecords subscriptions;
+
+    TopicRecords(Supplier<StorageManager> storage) {
+        this.topics = new KeyValueRecords("quorummq.topic", storage);
+        this.subscriptions = new KeyValueRecords("quorummq.subscription", storage);
+    }
+
+    List<Topic> topics() {
+        return topics.all().values().stream()
+                .map(Fields::parse)
+                .filter(fields -> fields.find(ENDED).isEmpty())
+                .map(TopicRecords::topic)
+                .toList();
+    }
+
+    List<Subscription> subscriptions() {
+        return subscriptions.all().values().stream()
+                .map(Fields::parse)
+                .filter(fields -> fields.find(ENDED).isEmpty())
+                .map(TopicRecords::subscription)
+                .toList();
+    }
+
+    void store(Topic topic) throws Exception {
+        var fields = new Fields()
+                .put("name", topic.name().address())
+                .put("id", topic.id())
+                .put("owner", topic.owner())
+                .put("maxMessageBytes", Integer.toString(topic.maxMessageBytes()))
+                .put("filterType", topic.filterType().name())
+                .put("trace", topic.trace() ? List.of("true") : List.of())
+                .put("created", topic.created())
+                .put("modified", topic.modified());
+        topics.store(topic.name().address(), fields.toString());
+    }
+
+    private static Topic topic(Fields fields) {
+        return new Topic(
+                TopicName.at(fields.get("name")).orElseThrow(),
+                fields.get("id"),
+                fields.get("owner"),
+                Integer.parseInt(fields.get("maxMessageBytes")),
+                FilterType.valueOf(fields.get("filterType")),
+                fields.find("trace").isPresent(),
+                fields.time("created"),
+                fields.time("modified"));
+    }
+
+    void delete(Topic topic) throws Exception {
+        end(topics, topic.name().address());
+    }
+
+    void store(Subscription subscription) throws Exception {
+        var fields = new Fields()
+                .put("topic", subscription.topic().address())
+                .put("name", subscription.name().value())
+                .put("id", subscription.id())
+                .put("owner", subscription.owner())
+                .put("created", subscription.created())
+                .put("modified", subscription.modified());
+        put(fields, subscription.filter());
+        put(fields, subscription.target());
+        subscriptions.store(subscription.id(), fields.toString());
+    }
+
+    private static void put(Fields fields, SubscriptionFilter filter) {
+        if (filter instanceof SubscriptionFilter.ByTags byTags) {
+            fields.put("tags", byTags.tags().values());
+        } else if (filter instanceof SubscriptionFilter.ByRoutingKey byKey) {
+            fields.put(
+                    "bindingKeys",
+                    byKey.keys().stream().map(BindingKey::toString).toList());
+        }
+    }
+
+    private static void put(Fields fields, Target target) {
+        if (target instanceof Target.OfQueue ofQueue) {
+            fields.put("queue", ofQueue.queue().address());
+            if (ofQueue.retries() != RetryPolicy.EXPONENTIAL_DECAY_RETRY) {
+                fields.put("retries", ofQueue.retries().name());
+            }
+        } else if (target instanceof Target.OfHttp http) {
+            fields.put("uri", http.uri().toString())
+                    .put("retries", http.retries().name())
+                    .put("format", http.format().name());
+            http.deadLetterQueue().ifPresent(queue -> fields.put("deadLetterQueue", queue.address()));
+            http.signatureKey()
+                    .ifPresent(key -> fields.put("signatureKey", key.text())
+                            .put(KEY_ENCODED, key.isEncoded() ? List.of("true") : List.of()));
+            if (http.ordered()) {
+                fields.put("ordered", "true");
+            }
+        }
+    }
+
+    private static Subscription subscription(Fields fields) {
+        return new Subscription(
+                TopicName.at(fields.get("topic")).orElseThrow(),
+                new SubscriptionName(fields.get("name")),
+                fields.get("id"),
+                fields.get("owner"),
+                target(fields),
+                filter(fields),
+                fields.time("created"),
+                fields.time("modified"));
+    }
+
+    private static Target target(Fields fields) {
+        var queue = fields.find("queue");
+        if (queue.isPresent()) {
+            return new Target.OfQueue(
+                    QueueName.at(queue.get()).orElseThrow(),
+                    fields.find("retries").map(RetryPolicy::valueOf).orElse(RetryPolicy.EXPONENTIAL_DECAY_RETRY));
+        }
+        return new Target.OfHttp(
+                URI.create(fields.get("uri")),
+                RetryPolicy.valueOf(fields.get("retries")),
+                ContentFormat.valueOf(fields.get("format")),
+                fields.find("deadLetterQueue").flatMap(QueueName::at),
+                fields.find("signatureKey")
+                        .map(key ->
+                                new SignatureKey(key, fields.find(KEY_ENCODED).isPresent())),
+                fields.find("ordered").isPresent());
+    }
+
+    private static SubscriptionFilter filter(Fields fields) {
+        var keys = fields.all("bindingKeys");
+        return keys.isEmpty()
+                ? new SubscriptionFilter.ByTags(new Tags(fields.all("tags")))
+                : new SubscriptionFilter.ByRoutingKey(
+                        keys.stream().map(BindingKey::new).toList());
+    }
+
+    void delete(Subscription subscription) throws Exception {
+        end(subscriptions, subscription.id());
+    }
+
+    /**
+     * Stores a tombstone and then deletes the record. A crash could undo a plain deletion, and the deleted topic or
+     * subscription would unexpectedly reappear.
+     */
+    private static void end(KeyValueRecords records, String key) throws Exception {
+        records.store(key, new Fields().put(ENDED, "true").toString());
+        records.delete(key);
+    }
+}

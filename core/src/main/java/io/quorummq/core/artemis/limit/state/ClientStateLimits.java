@@ -1,0 +1,60 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.limit.state;
+
+import io.quorummq.core.artemis.extension.EnginePart;
+import io.quorummq.core.memory.MemoryBudget;
+import io.quorummq.core.memory.MemoryBudget.Share;
+import java.util.List;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerBasePlugin;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Installs the limits of this package and divides their share of the memory budget among them. One eighth of the share
+ * is left for MQTT sessions.
+ */
+public final class ClientStateLimits implements EnginePart {
+    private static final Logger LOG = LoggerFactory.getLogger(ClientStateLimits.class);
+
+    private final ActiveMQServer server;
+    private final long quarterBytes;
+    private final UnusedPagingStores pagingStores;
+    private @Nullable ScheduledFuture<?> cleanup;
+
+    public ClientStateLimits(ActiveMQServer server, MemoryBudget budget) {
+        this.server = server;
+        this.quarterBytes = budget.bytes(Share.CLIENT_STATE) / 4;
+        this.pagingStores = new UnusedPagingStores(server, quarterBytes / 2);
+        MatchCache.install(server.getAddressSettingsRepository(), quarterBytes);
+        MatchCache.install(server.getSecurityRepository(), quarterBytes);
+    }
+
+    @Override
+    public List<ActiveMQServerBasePlugin> plugins() {
+        return List.of(new MessageGroupLimit(quarterBytes), new SessionMetadataLimit());
+    }
+
+    @Override
+    public void start() {
+        cleanup = server.getScheduledPool().scheduleWithFixedDelay(this::cleanUp, 1, 1, TimeUnit.SECONDS);
+    }
+
+    private void cleanUp() {
+        try {
+            pagingStores.cleanUp();
+        } catch (Exception e) {
+            LOG.warn("Failed to remove unused paging stores. Will retry in 1 s.", e);
+        }
+    }
+
+    @Override
+    public void close() {
+        if (cleanup != null) {
+            cleanup.cancel(false);
+        }
+    }
+}

@@ -1,0 +1,60 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.limit.state;
+
+import io.quorummq.core.artemis.extension.PrivateField;
+import java.lang.invoke.VarHandle;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.postoffice.QueueBinding;
+import org.apache.activemq.artemis.core.server.Consumer;
+import org.apache.activemq.artemis.core.server.impl.MessageGroups;
+import org.apache.activemq.artemis.core.server.impl.QueueImpl;
+import org.apache.activemq.artemis.core.server.impl.SimpleMessageGroups;
+import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerConsumerPlugin;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Installs {@link LimitedMessageGroups} in a queue when it gets a consumer. Artemis would remember every group until
+ * its consumer closes.
+ */
+final class MessageGroupLimit implements ActiveMQServerConsumerPlugin {
+    /**
+     * The maximum number of group buckets to accept. A client can choose the number for a queue that it creates, and
+     * Artemis allocates them all.
+     */
+    private static final int CONFIGURED_BUCKETS_MAX = 4096;
+
+    private static final VarHandle GROUPS = PrivateField.of(QueueImpl.class, "groups", MessageGroups.class);
+
+    private final AtomicLong freeBytes;
+
+    /**
+     * Creates the plugin.
+     *
+     * @param bytesMax the memory limit for the groups of all queues together
+     */
+    MessageGroupLimit(long bytesMax) {
+        freeBytes = new AtomicLong(bytesMax);
+    }
+
+    @Override
+    public void beforeCreateConsumer(
+            long consumerId,
+            QueueBinding binding,
+            @Nullable SimpleString selector,
+            boolean browseOnly,
+            boolean supportLargeMessage) {
+        if (binding.getQueue() instanceof QueueImpl queue) {
+            synchronized (queue) {
+                var groups = (MessageGroups<?>) GROUPS.get(queue);
+                if (groups instanceof SimpleMessageGroups
+                        || (queue.getGroupBuckets() > CONFIGURED_BUCKETS_MAX
+                                && !(groups instanceof LimitedMessageGroups))) {
+                    MessageGroups<Consumer> limited = new LimitedMessageGroups<>(freeBytes);
+                    queue.getGroups().forEach(limited::put);
+                    GROUPS.set(queue, limited);
+                }
+            }
+        }
+    }
+}

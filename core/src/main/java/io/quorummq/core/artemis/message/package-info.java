@@ -1,6 +1,0 @@
-/* SPDX-License-Identifier: Apache-2.0 */
-/** The stored form of messages, and how it is presented to clients of other protocols. */
-@NullMarked
-package io.quorummq.core.artemis.message;
-
-import org.jspecify.annotations.NullMarked;

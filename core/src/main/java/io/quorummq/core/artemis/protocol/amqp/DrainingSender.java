@@ -1,0 +1,178 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.protocol.amqp;
+
+import io.quorummq.core.artemis.protocol.convert.ShownReference;
+import java.util.function.BiConsumer;
+import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.core.server.MessageReference;
+import org.apache.activemq.artemis.core.server.ServerConsumer;
+import org.apache.activemq.artemis.protocol.amqp.exceptions.ActiveMQAMQPException;
+import org.apache.activemq.artemis.protocol.amqp.exceptions.ActiveMQAMQPIllegalStateException;
+import org.apache.activemq.artemis.protocol.amqp.logger.ActiveMQAMQPProtocolMessageBundle;
+import org.apache.activemq.artemis.protocol.amqp.proton.AMQPConnectionContext;
+import org.apache.activemq.artemis.protocol.amqp.proton.AMQPSessionContext;
+import org.apache.activemq.artemis.protocol.amqp.proton.ProtonServerSenderContext;
+import org.apache.activemq.artemis.protocol.amqp.proton.transaction.ProtonTransactionImpl;
+import org.apache.qpid.proton.amqp.messaging.Accepted;
+import org.apache.qpid.proton.amqp.messaging.Modified;
+import org.apache.qpid.proton.amqp.messaging.Rejected;
+import org.apache.qpid.proton.amqp.transaction.TransactionalState;
+import org.apache.qpid.proton.amqp.transport.DeliveryState;
+import org.apache.qpid.proton.amqp.transport.ErrorCondition;
+import org.apache.qpid.proton.engine.Delivery;
+import org.apache.qpid.proton.engine.Sender;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends messages to an AMQP consumer and completes a drain only when the credit is used up or the queue has no more
+ * messages for the consumer (AMQP 1.0, 2.6.7). Artemis completes a drain after one delivery round, but a round also
+ * ends at a large message, when the connection is not writable, and when the next messages are paged.
+ */
+final class DrainingSender extends ProtonServerSenderContext {
+    /**
+     * The number of rounds without a delivery after which the remaining messages are assumed to be for other consumers.
+     * This is needed because a queue checks for credit before it evaluates the selector.
+     */
+    private static final int FRUITLESS_ROUNDS_MAX = 1_000;
+
+    private final BiConsumer<ServerConsumer, MessageReference> refusals;
+    private final SettledAcks acks;
+    private boolean isAnswerAwaited;
+    private boolean isDraining;
+    private int creditBefore;
+    private int fruitlessRounds;
+    private volatile boolean isMoreLikely;
+    private volatile @Nullable ProtonTransactionImpl transaction;
+
+    DrainingSender(
+            AMQPConnectionContext connection,
+            Sender sender,
+            AMQPSessionContext session,
+            BiConsumer<ServerConsumer, MessageReference> refusals) {
+        super(connection, sender, session, session.getSessionSPI());
+        this.refusals = refusals;
+        this.acks = new SettledAcks(connection, session.getSessionSPI());
+    }
+
+    @Override
+    public int deliverMessage(MessageReference ref, ServerConsumer consumer) throws Exception {
+        var delivered = super.deliverMessage(ref, consumer);
+        if (ref instanceof ShownReference shown && shown.isWorthReleasing()) {
+            connection.runNow(shown::release); // Runs after the write, on the same thread.
+        }
+        return delivered;
+    }
+
+    @Override
+    public void onMessage(Delivery delivery) throws ActiveMQAMQPException {
+        var state = delivery.getRemoteState();
+        if (!isClosed() && state instanceof TransactionalState inTransaction) {
+            transaction = (ProtonTransactionImpl)
+                    getSessionContext().getSessionSPI().getTransaction(inTransaction.getTxnId(), false);
+        }
+        if (isRefusal(state) && delivery.getContext() instanceof MessageReference ref) {
+            refusals.accept(getBrokerConsumer(), ref);
+        }
+        isAnswerAwaited = !delivery.remotelySettled();
+        if (isAnswerAwaited || !(state instanceof Accepted)) {
+            acks.commit();
+        }
+        super.onMessage(delivery);
+    }
+
+    @Override
+    protected void doAck(Message message) throws ActiveMQAMQPIllegalStateException {
+        if (isAnswerAwaited) {
+            super.doAck(message);
+            return;
+        }
+        try {
+            acks.add(getBrokerConsumer(), message);
+        } catch (Exception e) {
+            throw ActiveMQAMQPProtocolMessageBundle.BUNDLE.errorAcknowledgingMessage(
+                    message.toString(), e.getMessage());
+        }
+    }
+
+    @Override
+    public void close(boolean isByClient) throws ActiveMQAMQPException {
+        acks.commit();
+        super.close(isByClient);
+    }
+
+    @Override
+    public void close(ErrorCondition condition) throws ActiveMQAMQPException {
+        acks.commit();
+        super.close(condition);
+    }
+
+    private static boolean isRefusal(@Nullable DeliveryState state) {
+        return state instanceof Rejected
+                || (state instanceof Modified modified && Boolean.TRUE.equals(modified.getUndeliverableHere()));
+    }
+
+    /**
+     * Returns whether the client has accepted messages in a transaction that is still open. Qpid JMS does this before
+     * it passes messages to the application.
+     */
+    boolean isInTransaction() {
+        var last = transaction;
+        return last != null && !last.isDischarged();
+    }
+
+    @Override
+    public void onFlow(int credit, boolean drain) {
+        super.onFlow(credit, false);
+        if (drain && !isDraining) {
+            isDraining = true;
+            fruitlessRounds = 0;
+            deliver();
+        }
+    }
+
+    /** Runs one delivery round. Paged messages are read first, on the delivery thread. */
+    private void deliver() {
+        var queue = getBrokerConsumer().getQueue();
+        isMoreLikely = false;
+        creditBefore = sender.getCredit();
+        queue.forceDelivery();
+        if (getBrokerConsumer().isBrowseOnly()) {
+            getBrokerConsumer().promptDelivery(); // A browser iterates over the queue on its own.
+        }
+        queue.getExecutor().execute(() -> queue.getExecutor().execute(() -> connection.runNow(this::afterRound)));
+    }
+
+    private void afterRound() {
+        if (isClosed() || !sender.getDrain()) {
+            isDraining = false;
+        } else if (messageWriter.isWriting()) {
+            afterDelivery = this::deliver;
+        } else if (connection.flowControl(() -> connection.runLater(this::deliver))) {
+            fruitlessRounds = sender.getCredit() == creditBefore ? fruitlessRounds + 1 : 0;
+            if (isMoreLikely && sender.getCredit() > 0 && fruitlessRounds < FRUITLESS_ROUNDS_MAX) {
+                deliver();
+            } else {
+                drained();
+            }
+        }
+    }
+
+    private void drained() {
+        isDraining = false;
+        // Flush first, or Proton would write the drain response ahead of transfers that do not fit into its buffer.
+        connection.instantFlush();
+        sender.drained();
+        connection.instantFlush();
+        super.onFlow(sender.getCredit(), false);
+    }
+
+    /**
+     * Records that the queue has more messages. The queue calls this for each available message, so a round is the last
+     * one only if this was not called.
+     */
+    @Override
+    public boolean hasCredits() {
+        isMoreLikely = true;
+        return super.hasCredits();
+    }
+}

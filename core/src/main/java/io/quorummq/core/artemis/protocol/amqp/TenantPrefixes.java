@@ -1,0 +1,37 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.protocol.amqp;
+
+import io.quorummq.core.artemis.extension.PrivateField;
+import io.quorummq.core.tenant.TenantName;
+import java.lang.invoke.VarHandle;
+import java.util.Map;
+import org.apache.activemq.artemis.protocol.amqp.broker.ActiveMQProtonRemotingConnection;
+import org.apache.activemq.artemis.protocol.amqp.proton.AMQPConnectionContext;
+import org.apache.qpid.proton.amqp.Symbol;
+import org.apache.qpid.proton.engine.impl.ConnectionImpl;
+
+/**
+ * Prefixes the client id of an AMQP connection with the tenant name, and tells Qpid JMS to add the same prefix to queue
+ * and topic names.
+ */
+public final class TenantPrefixes {
+    private static final VarHandle CONTAINER = PrivateField.of(ConnectionImpl.class, "_remoteContainer", String.class);
+    private static final VarHandle PROPERTIES =
+            PrivateField.of(AMQPConnectionContext.class, "connectionProperties", Map.class);
+
+    private TenantPrefixes() {}
+
+    /**
+     * Applies the tenant prefix. Must be called after authentication and before the response to the client's open
+     * frame.
+     */
+    @SuppressWarnings("unchecked") // The cast matches the field's declaration in Artemis.
+    public static void give(ActiveMQProtonRemotingConnection amqp, TenantName tenant) {
+        var context = amqp.getAmqpConnection();
+        var connection = (ConnectionImpl) context.getHandler().getConnection();
+        CONTAINER.set(connection, tenant.addressOf(connection.getRemoteContainer()));
+        var properties = (Map<Symbol, Object>) PROPERTIES.get(context);
+        properties.put(Symbol.valueOf("queue-prefix"), tenant.addressOf(""));
+        properties.put(Symbol.valueOf("topic-prefix"), tenant.addressOf(""));
+    }
+}

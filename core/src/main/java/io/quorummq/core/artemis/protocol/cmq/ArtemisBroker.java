@@ -1,0 +1,383 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.protocol.cmq;
+
+import io.quorummq.core.CmqError;
+import io.quorummq.core.FeatureLevel;
+import io.quorummq.core.Permission;
+import io.quorummq.core.artemis.extension.QueueAddress;
+import io.quorummq.core.artemis.feature.half.HalfEngine;
+import io.quorummq.core.artemis.feature.management.ManagementEngine;
+import io.quorummq.core.artemis.feature.rewind.RewindEngine;
+import io.quorummq.core.artemis.feature.tenant.ArtemisTenants;
+import io.quorummq.core.artemis.feature.tenant.TenantEngine;
+import io.quorummq.core.artemis.feature.topic.ArtemisTopics;
+import io.quorummq.core.artemis.feature.topic.TopicEngine;
+import io.quorummq.core.artemis.feature.trace.TraceEngine;
+import io.quorummq.core.artemis.limit.LimitEngine;
+import io.quorummq.core.artemis.queue.EngineContext;
+import io.quorummq.core.artemis.queue.GateQueue;
+import io.quorummq.core.artemis.queue.catalog.CaseConflicts;
+import io.quorummq.core.artemis.queue.catalog.DeletionRules;
+import io.quorummq.core.artemis.queue.catalog.QueueLookup;
+import io.quorummq.core.artemis.queue.catalog.QueueRecords;
+import io.quorummq.core.artemis.queue.catalog.Spellings;
+import io.quorummq.core.artemis.queue.send.SendLimits;
+import io.quorummq.core.artemis.security.CallerPermissions;
+import io.quorummq.core.artemis.security.CredentialSecurityManager;
+import io.quorummq.core.artemis.storage.Operation;
+import io.quorummq.core.artemis.storage.commit.HeldAnswers;
+import io.quorummq.core.artemis.storage.commit.RepeatedSends;
+import io.quorummq.core.artemis.storage.message.MessageMapper;
+import io.quorummq.core.credential.Credentials;
+import io.quorummq.core.limit.LimitUsage;
+import io.quorummq.core.management.Inventory;
+import io.quorummq.core.management.Management;
+import io.quorummq.core.message.DeduplicationId;
+import io.quorummq.core.message.Delivery;
+import io.quorummq.core.message.MessageId;
+import io.quorummq.core.message.NewMessage;
+import io.quorummq.core.message.QueueName;
+import io.quorummq.core.message.ReceiptHandle;
+import io.quorummq.core.queue.Broker;
+import io.quorummq.core.queue.HalfMessages;
+import io.quorummq.core.queue.OtherQueue;
+import io.quorummq.core.queue.QueueAttributes;
+import io.quorummq.core.queue.QueueCounts;
+import io.quorummq.core.queue.QueueRecord;
+import io.quorummq.core.queue.RewindPreview;
+import io.quorummq.core.queue.TimeFigures;
+import io.quorummq.core.tenant.TenantName;
+import io.quorummq.core.tenant.Tenants;
+import io.quorummq.core.tenant.Traffic;
+import io.quorummq.core.thread.Calls;
+import io.quorummq.core.topic.TopicBroker;
+import io.quorummq.core.trace.Traces;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.MessageReference;
+import org.apache.activemq.artemis.core.server.Queue;
+
+/** Implements the broker interface of the CMQ API on the queues of an embedded Artemis server. */
+public final class ArtemisBroker implements Broker {
+    private final ActiveMQServer server;
+    private final RepeatedSends repeatedSends;
+    private final EngineContext context;
+    private final CallerPermissions permissions;
+    private final QueueLookup lookup;
+    private final Spellings spellings;
+    private final QueueRecords records;
+    private final CmqSender sender;
+    private final LeasedDeletion deletion;
+    /**
+     * Runs operations that create or change queues and topics. They block on disk I/O, so they run serially on a broker
+     * thread.
+     */
+    private final Calls control;
+
+    private final TopicBroker topics;
+    private final Traces traces;
+    private final Tenants tenants;
+
+    public ArtemisBroker(
+            ActiveMQServer server,
+            EngineContext context,
+            CredentialSecurityManager security,
+            SendLimits limits,
+            RepeatedSends repeatedSends,
+            HeldAnswers answers,
+            Credentials credentials) {
+        this.server = server;
+        this.repeatedSends = repeatedSends;
+        this.context = context;
+        this.traces = context.part(TraceEngine.class);
+        this.permissions = new CallerPermissions(server, security);
+        this.spellings = context.part(Spellings.class);
+        this.lookup = new QueueLookup(server, context.queues());
+        this.records = context.part(QueueRecords.class);
+        this.sender = new CmqSender(server, repeatedSends, limits, context.clock());
+        this.deletion = new LeasedDeletion(server, answers);
+        this.control = new Calls(server.getExecutorFactory().getExecutor());
+        this.tenants = new ArtemisTenants(
+                server,
+                context.part(TenantEngine.class),
+                credentials,
+                permissions::mayManage,
+                context.level(),
+                control,
+                context.clock());
+        this.topics = new ArtemisTopics(
+                server, context.part(TopicEngine.class), permissions, limits, context.clock(), control);
+    }
+
+    @Override
+    public FeatureLevel level() {
+        return context.level();
+    }
+
+    @Override
+    public TopicBroker topics() {
+        return topics;
+    }
+
+    @Override
+    public Optional<Tenants> tenants() {
+        return Optional.of(tenants);
+    }
+
+    @Override
+    public Traces traces() {
+        return traces;
+    }
+
+    @Override
+    public Inventory inventory(String account) {
+        return context.part(ManagementEngine.class).inventory(account, Optional.empty(), topics);
+    }
+
+    @Override
+    public Inventory inventory(String account, TenantName tenant) {
+        return context.part(ManagementEngine.class).inventory(account, Optional.of(tenant), topics);
+    }
+
+    @Override
+    public Management management(String account) {
+        return context.part(ManagementEngine.class).management(account, Optional.empty(), control, this::deleteAll);
+    }
+
+    @Override
+    public Management management(String account, TenantName tenant) {
+        return context.part(ManagementEngine.class).management(account, Optional.of(tenant), control, this::deleteAll);
+    }
+
+    @Override
+    public List<QueueRecord> queues() {
+        return context.queues().all().stream()
+                .flatMap(queue -> records.of(queue).stream())
+                .sorted(Comparator.comparing(queue -> queue.name().value(), String.CASE_INSENSITIVE_ORDER))
+                .toList();
+    }
+
+    @Override
+    public List<OtherQueue> otherQueues() {
+        return lookup.others();
+    }
+
+    @Override
+    public Optional<QueueRecord> find(QueueName name) {
+        return lookup.forgiving(name).flatMap(records::of);
+    }
+
+    @Override
+    public Optional<QueueRecord> findMeant(QueueName name) {
+        return spellings.queue(name).flatMap(records::of);
+    }
+
+    @Override
+    public boolean isCaseInsensitive(QueueRecord queue) {
+        return queue.governed() && context.part(CaseConflicts.class).isCaseInsensitive(queue.name());
+    }
+
+    @Override
+    public Optional<String> inTheWay(QueueName name) {
+        return lookup.inTheWay(name);
+    }
+
+    @Override
+    public Optional<String> lacking(String account, Permission permission, QueueName name) {
+        return permissions.lacking(account, permission, QueueAddress.of(name));
+    }
+
+    @Override
+    public CompletionStage<QueueRecord> create(QueueName name, QueueAttributes attributes) {
+        return control.call(() -> {
+            var now = Instant.ofEpochMilli(context.now());
+            var address = QueueAddress.of(name);
+            if (server.getPostOffice().getBinding(address) != null) {
+                throw CmqError.QUEUE_EXISTS.exception();
+            }
+            requireAllToKnow(attributes);
+            context.part(TenantEngine.class).requireRoom(QueueAddress.queue(address));
+            var pending = new QueueRecord(name, "", attributes, true, now, now);
+            // Store the record first, because a queue without its attributes would be worse than attributes without a
+            // queue.
+            records.store(pending);
+            server.createQueue(QueueAddress.queue(address), true);
+            var queue = gate(name);
+            var created = new QueueRecord(name, QueueRecords.idOf(queue), attributes, true, now, now);
+            queue.rules().record(created);
+            return created;
+        });
+    }
+
+    @Override
+    public CompletionStage<QueueRecord> update(QueueRecord queue, QueueAttributes attributes) {
+        return control.call(() -> {
+            var gate = gate(queue.name());
+            requireAllToKnow(attributes);
+            var modified = Instant.ofEpochMilli(context.now());
+            var updated = new QueueRecord(queue.name(), queue.id(), attributes, true, queue.created(), modified);
+            records.store(updated);
+            gate.rules().record(updated);
+            rewinds().settle(gate);
+            return updated;
+        });
+    }
+
+    @Override
+    public CompletionStage<Long> countTooOld(QueueRecord queue, QueueAttributes attributes, int messagesMax) {
+        var maxAge = attributes.maxAge();
+        return maxAge.isEmpty()
+                ? CompletableFuture.completedStage(0L)
+                : control.call(
+                        () -> TooOldMessages.count(gate(queue.name()), maxAge.get(), messagesMax, context.now()));
+    }
+
+    @Override
+    public CompletionStage<Void> delete(QueueRecord queue) {
+        return control.call(() -> {
+            new DeletionRules(server).requireUnused(gate(queue.name()));
+            server.destroyQueue(QueueAddress.of(queue.name()), null, false, true, true);
+            return null;
+        });
+    }
+
+    @Override
+    public CompletionStage<Void> clear(QueueRecord queue) {
+        return control.call(() -> gate(queue.name())).thenCompose(this::deleteAll);
+    }
+
+    private CompletionStage<Void> deleteAll(Queue queue) {
+        try (var operation = new Operation(server)) {
+            // Clear the duplicate IDs first, so that a retried send is not reported as a duplicate of a deleted
+            // message.
+            if (queue.getName().equals(queue.getAddress())) {
+                repeatedSends.ids(queue.getAddress()).clear();
+            }
+            queue.deleteAllReferences();
+            return operation.whenDurable(queue).thenAccept(cleared -> {});
+        } catch (Exception e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    @Override
+    public CompletionStage<Void> rewind(QueueRecord queue, Instant since) {
+        var client = gate(queue.name()).trace().client();
+        return control.call(() -> gate(queue.name()))
+                .thenCompose(gate -> rewinds().rewind(gate, inRange(since, queue), client));
+    }
+
+    @Override
+    public CompletionStage<RewindPreview> previewRewind(QueueRecord queue, Instant since) {
+        return control.call(() -> gate(queue.name()))
+                .thenCompose(gate -> rewinds().preview(gate, inRange(since, queue)));
+    }
+
+    private RewindEngine rewinds() {
+        return context.part(RewindEngine.class);
+    }
+
+    /**
+     * Checks that the start time is within the replay window. The start of the window is truncated to seconds, because
+     * CMQ callers specify whole seconds.
+     */
+    private Instant inRange(Instant since, QueueRecord queue) {
+        var now = Instant.ofEpochMilli(context.now());
+        var first = now.minus(queue.attributes().rewind()).truncatedTo(ChronoUnit.SECONDS);
+        if (since.toEpochMilli() > context.now() || since.isBefore(first)) {
+            throw CmqError.REWIND_TIME.because(
+                    "startConsumeTime", since.getEpochSecond(), first.getEpochSecond() + " to " + now.getEpochSecond());
+        }
+        return since;
+    }
+
+    @Override
+    public QueueCounts counts(QueueRecord queue) {
+        var gate = gate(queue.name());
+        var first = Optional.ofNullable(gate.peekFirstMessage()).map(MessageReference::getMessage);
+        var oldest = first.map(MessageMapper::enqueuedMillis)
+                .filter(enqueued -> enqueued > 0)
+                .map(Instant::ofEpochMilli);
+        var pages = gate.getPageSubscription();
+        return new QueueCounts(
+                gate.activeCount(),
+                gate.table().leased() + gate.getDeliveringCount(),
+                gate.hidden().delayed(),
+                rewinds().count(gate),
+                pages == null ? 0 : pages.getMessageCount(),
+                gate.getMessagesAdded(),
+                gate.getMessagesAcknowledged(),
+                oldest,
+                TimeReport.next(gate),
+                first.flatMap(MessageMapper::deadLetter));
+    }
+
+    @Override
+    public HalfMessages halfMessages(QueueRecord queue) {
+        return context.part(HalfEngine.class).of(gate(queue.name()));
+    }
+
+    @Override
+    public List<LimitUsage> limits() {
+        return context.part(LimitEngine.class).usage();
+    }
+
+    @Override
+    public TimeFigures timeFigures() {
+        return new TimeReport(context).now();
+    }
+
+    @Override
+    public CompletionStage<List<MessageId>> send(QueueRecord queue, List<NewMessage> messages) {
+        return sender.send(gate(queue.name()), queue, messages);
+    }
+
+    @Override
+    public CompletionStage<List<MessageId>> sendOnce(QueueRecord queue, List<NewMessage> messages, DeduplicationId id) {
+        return sender.sendOnce(gate(queue.name()), queue, messages, id);
+    }
+
+    @Override
+    public CompletableFuture<List<Delivery>> receive(QueueRecord queue, int max, Duration wait) {
+        var gate = gate(queue.name());
+        if (gate.leases().areFull()) {
+            throw CmqError.TOO_MANY_INACTIVE.because("queueName", queue.name());
+        }
+        gate.rules().rate().admit(Traffic.RECEIVE, Duration.ZERO);
+        return gate.rules()
+                .tenant()
+                .waiting(
+                        wait,
+                        () -> gate.receiver()
+                                .receive(max, wait, queue.attributes().visibilityTimeout()));
+    }
+
+    @Override
+    public CompletionStage<List<ReceiptHandle>> deleteLeased(QueueRecord queue, List<ReceiptHandle> handles) {
+        var gate = gate(queue.name());
+        return deletion.delete(gate, gate.leases(), handles);
+    }
+
+    private void requireAllToKnow(QueueAttributes attributes) {
+        attributes.optional().forEach((attribute, value) -> {
+            if (!level().allows(FeatureLevel.TOPICS)) {
+                throw CmqError.PARAMETERS_ERROR.because(
+                        attribute.parameter(),
+                        value,
+                        "only after all nodes support this attribute; 'quorummq cluster status' lists"
+                                + " the nodes that need an upgrade");
+            }
+        });
+    }
+
+    private GateQueue gate(QueueName name) {
+        return lookup.exact(name).orElseThrow(() -> CmqError.QUEUE_NOT_FOUND.because("queueName", name));
+    }
+}

@@ -1,0 +1,173 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.protocol.cmq;
+
+import io.quorummq.core.CmqError;
+import io.quorummq.core.artemis.queue.GateQueue;
+import io.quorummq.core.artemis.queue.send.CommittedSends;
+import io.quorummq.core.artemis.queue.send.Room;
+import io.quorummq.core.artemis.queue.send.SendLimits;
+import io.quorummq.core.artemis.storage.Operation;
+import io.quorummq.core.artemis.storage.commit.RepeatedSends;
+import io.quorummq.core.artemis.storage.message.MessageMapper;
+import io.quorummq.core.message.DeduplicationId;
+import io.quorummq.core.message.MessageId;
+import io.quorummq.core.message.NewMessage;
+import io.quorummq.core.queue.QueueRecord;
+import io.quorummq.core.queue.SendRules;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.apache.activemq.artemis.api.core.ActiveMQAddressFullException;
+import org.apache.activemq.artemis.api.core.ActiveMQNonExistentQueueException;
+import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.api.core.RoutingType;
+import org.apache.activemq.artemis.core.filter.Filter;
+import org.apache.activemq.artemis.core.persistence.impl.journal.LargeServerMessageImpl;
+import org.apache.activemq.artemis.core.postoffice.RoutingStatus;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.impl.RoutingContextImpl;
+import org.apache.activemq.artemis.core.transaction.Transaction;
+import org.apache.activemq.artemis.core.transaction.impl.TransactionImpl;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stores messages from CMQ callers in queues. The messages of a request are stored atomically, and the request
+ * completes when they are durable.
+ */
+final class CmqSender {
+    private final ActiveMQServer server;
+    private final Room room;
+    private final InstantSource clock;
+    private final SendsOnce sendsOnce;
+
+    CmqSender(ActiveMQServer server, RepeatedSends repeatedSends, SendLimits limits, InstantSource clock) {
+        this.server = server;
+        this.room = new Room(server, limits);
+        this.clock = clock;
+        this.sendsOnce = new SendsOnce(server, repeatedSends);
+    }
+
+    /** Sends messages to a queue, enforcing the attributes in the given record. */
+    CompletableFuture<List<MessageId>> send(GateQueue queue, QueueRecord rules, List<NewMessage> messages) {
+        requireOpen(queue);
+        checkRoom(queue, rules, messages);
+        var ids = newIds(messages.size());
+        var tx = messages.size() == 1 ? null : new TransactionImpl(server.getStorageManager());
+        return store(queue, messages, ids, ids, tx);
+    }
+
+    /** Sends messages idempotently. They are stored only once, however often the send is retried with the same id. */
+    CompletableFuture<List<MessageId>> sendOnce(
+            GateQueue queue, QueueRecord rules, List<NewMessage> messages, DeduplicationId id) {
+        requireOpen(queue);
+        return sendsOnce.send(queue, id, messages.size(), new SendsOnce.Send() {
+            @Override
+            public void check() {
+                checkRoom(queue, rules, messages);
+            }
+
+            @Override
+            public CompletableFuture<List<MessageId>> store(List<MessageId> shown, Transaction tx) {
+                return CmqSender.this.store(queue, messages, newIds(shown.size()), shown, tx);
+            }
+        });
+    }
+
+    private List<MessageId> newIds(int count) {
+        return Stream.generate(() -> new MessageId(server.getStorageManager().generateID()))
+                .limit(count)
+                .toList();
+    }
+
+    /** Rejects the send if deletion of the queue has begun. */
+    private static void requireOpen(GateQueue queue) {
+        if (queue.isClosed()) {
+            throw CmqError.QUEUE_NOT_FOUND.because("queueName", queue.getName());
+        }
+    }
+
+    private void checkRoom(GateQueue queue, QueueRecord rules, List<NewMessage> messages) {
+        room.check(
+                queue,
+                SendRules.of(rules),
+                messages.size(),
+                !messages.get(0).delay().isZero());
+        room.admit(queue, messages);
+    }
+
+    /**
+     * Stores the messages in the given transaction, and commits or rolls it back. A single message needs no
+     * transaction.
+     */
+    private CompletableFuture<List<MessageId>> store(
+            GateQueue queue,
+            List<NewMessage> messages,
+            List<MessageId> ids,
+            List<MessageId> shown,
+            @Nullable Transaction tx) {
+        try (var operation = new Operation(server)) {
+            try {
+                for (var i = 0; i < messages.size(); i++) {
+                    var id = ids.get(i).value();
+                    route(
+                            queue,
+                            MessageMapper.stored(messages.get(i), id, shown.get(i), queue.getAddress(), clock.millis()),
+                            tx);
+                }
+                CommittedSends.requireOpen(queue);
+            } catch (Exception e) {
+                if (tx != null) {
+                    // Otherwise the messages already routed would still count toward the size of the address.
+                    tx.rollback();
+                }
+                throw e;
+            }
+            if (tx != null) {
+                tx.commit();
+            }
+            return operation.whenDurable(shown);
+        } catch (ActiveMQNonExistentQueueException deleted) {
+            throw CmqError.QUEUE_NOT_FOUND.because("queueName", queue.getName());
+        } catch (ActiveMQAddressFullException full) {
+            throw CmqError.TOO_MANY_MESSAGES.because("queueName", queue.getName());
+        } catch (RuntimeException e) {
+            throw e;
+        } catch (Exception e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    private void route(GateQueue queue, Message message, @Nullable Transaction tx) throws Exception {
+        var stored = LargeServerMessageImpl.checkLargeMessage(message, server.getStorageManager());
+        var toQueue = new RoutingContextImpl(tx).setRoutingType(RoutingType.ANYCAST);
+        var status = server.getPostOffice().route(stored, toQueue, false);
+        if (status == RoutingStatus.NO_BINDINGS) {
+            requireDiverted(queue, stored);
+        }
+    }
+
+    /**
+     * Throws unless an exclusive divert took the message. Artemis returns the same routing status for a diverted
+     * message, a message that does not match the queue's filter, and a message whose queue was deleted.
+     */
+    private void requireDiverted(GateQueue queue, Message message) throws Exception {
+        var bindings = server.getPostOffice().lookupBindingsForAddress(queue.getAddress());
+        if (bindings != null
+                && bindings.getBindings().stream()
+                        .anyMatch(binding -> binding.isExclusive() && takes(binding.getFilter(), message))) {
+            return;
+        }
+        throw takes(queue.getFilter(), message)
+                ? CmqError.QUEUE_NOT_FOUND.because("queueName", queue.getName())
+                : CmqError.PARAMETERS_ERROR.because(
+                        "queueName",
+                        queue.getName(),
+                        "a queue whose filter matches the message; this queue's filter is "
+                                + queue.getFilter().getFilterString());
+    }
+
+    private static boolean takes(@Nullable Filter filter, Message message) {
+        return filter == null || filter.match(message);
+    }
+}

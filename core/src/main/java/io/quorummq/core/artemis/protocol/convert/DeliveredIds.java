@@ -1,0 +1,64 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.protocol.convert;
+
+import io.quorummq.core.artemis.extension.PrivateField;
+import java.lang.invoke.VarHandle;
+import java.util.Deque;
+import java.util.List;
+import org.apache.activemq.artemis.core.server.MessageReference;
+import org.apache.activemq.artemis.core.server.ServerConsumer;
+import org.apache.activemq.artemis.core.server.impl.ServerConsumerImpl;
+import org.apache.activemq.artemis.utils.collections.LongHashSet;
+
+/** Hashes of the OpenWire message ids that one consumer has not acknowledged yet, and of some that it has. */
+final class DeliveredIds {
+    /** Acknowledged ids are removed when the set exceeds twice the number of unacknowledged ones by this much. */
+    private static final int SLACK = 64;
+
+    // The consumer's methods do not suit a delivery thread: scanDeliveringReferences needs the monitor that close()
+    // holds while it
+    // waits for the delivery, and getDeliveringMessages reads the session's transaction while another thread replaces
+    // it.
+    private static final VarHandle LOCK = PrivateField.of(ServerConsumerImpl.class, "lock", Object.class);
+    private static final VarHandle UNACKNOWLEDGED =
+            PrivateField.of(ServerConsumerImpl.class, "deliveringRefs", Deque.class);
+
+    private LongHashSet hashes = new LongHashSet();
+    private int sizeMax = SLACK;
+
+    /** Returns false if the consumer may still hold a message with this id. A queue delivers to a consumer on one thread at a time. */
+    boolean add(Object id, ServerConsumer consumer) {
+        var hash = hash(id);
+        var isNew = hashes.add(hash);
+        if (hashes.size() > sizeMax) {
+            removeAcknowledged(id.getClass(), consumer);
+            hashes.add(hash);
+        }
+        return isNew;
+    }
+
+    private void removeAcknowledged(Class<?> idType, ServerConsumer consumer) {
+        List<?> refs;
+        synchronized (LOCK.get(consumer)) {
+            refs = List.copyOf((Deque<?>) UNACKNOWLEDGED.get(consumer));
+        }
+        hashes = new LongHashSet();
+        for (var ref : refs) {
+            var id = ((MessageReference) ref).getProtocolData(idType);
+            if (id != null) {
+                hashes.add(hash(id));
+            }
+        }
+        sizeMax = 2 * refs.size() + SLACK;
+    }
+
+    /** The id's own hash code often collides between the producers of one connection. */
+    private static long hash(Object id) {
+        var text = id.toString();
+        var hash = 0L;
+        for (var i = 0; i < text.length(); i++) {
+            hash = hash * 1_000_003 + text.charAt(i);
+        }
+        return hash;
+    }
+}

@@ -1,0 +1,12 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.protocol.convert;
+
+import org.apache.activemq.artemis.reader.MessageUtil;
+
+/** The properties that the broker adds to stored messages for its own use. */
+public final class InternalProperties {
+    /** Artemis hides names with this prefix from core and AMQP clients, but not from those of other protocols. */
+    public static final String PREFIX = MessageUtil.CONNECTION_ID_PROPERTY_NAME + "_QMQ_";
+
+    private InternalProperties() {}
+}

@@ -1,0 +1,124 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.protocol.mqtt;
+
+import io.netty.handler.codec.mqtt.MqttConnectMessage;
+import io.netty.handler.codec.mqtt.MqttConnectPayload;
+import io.netty.handler.codec.mqtt.MqttConnectVariableHeader;
+import io.netty.handler.codec.mqtt.MqttProperties;
+import io.netty.handler.codec.mqtt.MqttProperties.MqttPropertyType;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.UUID;
+import org.apache.activemq.artemis.core.protocol.mqtt.MQTTProtocolManager;
+import org.apache.activemq.artemis.core.protocol.mqtt.MQTTReasonCodes;
+import org.apache.activemq.artemis.core.protocol.mqtt.MQTTUtil;
+import org.apache.activemq.artemis.core.protocol.mqtt.MQTTVersion;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The parsed contents of a client's CONNECT packet.
+ *
+ * @param packet the packet to pass to Artemis, which always has a client id and never a will
+ * @param expiry how long the session is kept after its connection has closed
+ * @param silenceMax the time without a packet after which the client counts as disconnected
+ */
+record ConnectRequest(
+        MqttConnectMessage packet,
+        String clientId,
+        Duration expiry,
+        Duration silenceMax,
+        @Nullable Will will) {
+
+    /** Parses a CONNECT packet, and sets the protocol version and client id on the Artemis connection. */
+    static ConnectRequest read(MqttConnectMessage connect, ArtemisSession artemis, MQTTProtocolManager protocol)
+            throws PacketRejectedException {
+        var header = connect.variableHeader();
+        artemis.session().setVersion(MQTTVersion.getVersion(header.version()));
+        if (header.properties().getProperty(MqttPropertyType.AUTHENTICATION_METHOD.value()) != null) {
+            throw new PacketRejectedException(
+                    MQTTReasonCodes.BAD_AUTHENTICATION_METHOD,
+                    "enhanced authentication is not supported. Send a user name and a password");
+        }
+        var clientId = connect.payload().clientIdentifier();
+        if (clientId == null || clientId.isEmpty()) {
+            if (!header.isCleanSession()) {
+                throw new PacketRejectedException(
+                        MQTTReasonCodes.CLIENT_IDENTIFIER_NOT_VALID,
+                        "a client without a client id must start a clean session");
+            }
+            clientId = UUID.randomUUID().toString();
+            artemis.connection().setClientIdAssignedByBroker(true);
+        }
+        artemis.connection().setClientID(clientId);
+        return new ConnectRequest(
+                forArtemis(connect, clientId),
+                clientId,
+                expiry(header, artemis, protocol),
+                silenceMax(header, protocol),
+                header.isWillFlag() ? Will.of(connect, clientId, artemis) : null);
+    }
+
+    private static MqttConnectMessage forArtemis(MqttConnectMessage connect, String clientId) {
+        var header = connect.variableHeader();
+        return new MqttConnectMessage(
+                connect.fixedHeader(),
+                new MqttConnectVariableHeader(
+                        header.name(),
+                        header.version(),
+                        header.hasUserName(),
+                        header.hasPassword(),
+                        false,
+                        0,
+                        false,
+                        header.isCleanSession(),
+                        header.keepAliveTimeSeconds(),
+                        header.properties()),
+                new MqttConnectPayload(
+                        clientId,
+                        MqttProperties.NO_PROPERTIES,
+                        null,
+                        null,
+                        connect.payload().userName(),
+                        connect.payload().passwordInBytes()));
+    }
+
+    private static Duration expiry(
+            MqttConnectVariableHeader header, ArtemisSession artemis, MQTTProtocolManager protocol) {
+        if (artemis.isMqtt5()) {
+            return Packets.interval(header.properties(), MqttPropertyType.SESSION_EXPIRY_INTERVAL)
+                    .orElse(Duration.ZERO);
+        }
+        return header.isCleanSession()
+                ? Duration.ZERO
+                : Duration.ofSeconds(Integer.toUnsignedLong(protocol.getDefaultMqttSessionExpiryInterval()));
+    }
+
+    /**
+     * Returns the keep-alive timeout. The acceptor's {@code serverKeepAlive} caps the client's keep alive and replaces
+     * a value of zero.
+     */
+    private static Duration silenceMax(MqttConnectVariableHeader header, MQTTProtocolManager protocol) {
+        var seconds = header.keepAliveTimeSeconds();
+        var limit = protocol.getServerKeepAlive();
+        if (limit > 0 && (seconds == 0 || seconds > limit)) {
+            seconds = limit;
+        }
+        return Duration.ofMillis(
+                (seconds == 0 ? MQTTUtil.DEFAULT_SERVER_KEEP_ALIVE : seconds) * MQTTUtil.KEEP_ALIVE_ADJUSTMENT);
+    }
+
+    /** Returns the credential id. Valid only after authentication has succeeded. */
+    String user() {
+        return packet.payload().userName();
+    }
+
+    @Nullable
+    String password() {
+        var bytes = packet.payload().passwordInBytes();
+        return bytes == null ? null : new String(bytes, StandardCharsets.UTF_8);
+    }
+
+    boolean isCleanStart() {
+        return packet.variableHeader().isCleanSession();
+    }
+}

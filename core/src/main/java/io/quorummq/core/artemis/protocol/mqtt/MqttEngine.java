@@ -1,0 +1,125 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.protocol.mqtt;
+
+import io.quorummq.core.artemis.extension.EnginePart;
+import io.quorummq.core.artemis.queue.EngineContext;
+import io.quorummq.core.artemis.security.CredentialSecurityManager;
+import io.quorummq.core.credential.Credentials;
+import io.quorummq.core.credential.Refusals;
+import io.quorummq.core.memory.MemoryBudget;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.journal.RecordInfo;
+import org.apache.activemq.artemis.core.protocol.mqtt.MQTTStateManager;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerBasePlugin;
+import org.jspecify.annotations.Nullable;
+
+/** The part of the engine that keeps the state of MQTT clients, and installs the protocol handler that uses it. */
+public final class MqttEngine implements EnginePart {
+    /** The divisor for the share of client state memory that disconnected sessions without subscriptions may use. */
+    private static final int IDLE_SESSIONS_DIVISOR = 8;
+
+    private final ActiveMQServer server;
+    private final SessionJournal journal;
+    private final SubscriptionStore subscriptions;
+    private final RetainedMessages retained;
+    private final ClientSessions sessions;
+    private final Refusals refusals;
+    private volatile boolean isClosed;
+    private @Nullable ScheduledFuture<?> scan;
+
+    /**
+     * Replaces the MQTT protocol of a server that has not started yet.
+     *
+     * @param packetBytesMax the size of the largest packet that the heap allows
+     */
+    public MqttEngine(
+            ActiveMQServer server,
+            EngineContext context,
+            CredentialSecurityManager security,
+            Credentials credentials,
+            long packetBytesMax) {
+        this.server = server;
+        this.refusals = new Refusals("MQTT request", context.clock());
+        this.journal = new SessionJournal(server, context.level());
+        this.subscriptions = new SubscriptionStore(server);
+        this.retained = new RetainedMessages(server);
+        this.sessions = new ClientSessions(
+                server,
+                journal,
+                subscriptions,
+                new Ownership(subscriptions, security, credentials),
+                new WillPublisher(server, security, retained, refusals),
+                context.clock(),
+                context.budget().bytes(MemoryBudget.Share.CLIENT_STATE) / IDLE_SESSIONS_DIVISOR);
+        server.addProtocolManagerFactory(new MqttProtocolFactory(this, packetBytesMax));
+    }
+
+    @Override
+    public List<ActiveMQServerBasePlugin> plugins() {
+        return List.of(new SubscriptionStoreGuard());
+    }
+
+    @Override
+    public Map<Byte, Consumer<RecordInfo>> recordReaders() {
+        return Map.of(SessionJournal.SESSION, journal::readSession, SessionJournal.PACKET, journal::readPacket);
+    }
+
+    /**
+     * Restores the stored sessions when the first MQTT acceptor is created. Without such an acceptor, they are left
+     * untouched.
+     */
+    synchronized void open(MQTTStateManager states) throws Exception {
+        if (scan == null && !isClosed) {
+            subscriptions.open(states);
+            sessions.load();
+            var interval = server.getConfiguration().getMqttSessionScanInterval();
+            scan = server.getScheduledPool()
+                    .scheduleWithFixedDelay(
+                            () -> sessions.scan(this::isClosed), interval, interval, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    /** Returns whether the queue belongs to a shared subscription that an MQTT session, connected or not, still has. */
+    public boolean isSharedSubscription(SimpleString queue) {
+        return subscriptions.isShared(queue.toString());
+    }
+
+    ClientSessions sessions() {
+        return sessions;
+    }
+
+    SubscriptionStore subscriptions() {
+        return subscriptions;
+    }
+
+    RetainedMessages retained() {
+        return retained;
+    }
+
+    Refusals refusals() {
+        return refusals;
+    }
+
+    /**
+     * Returns whether the engine has closed. Connections that end after that are left to the next leader, as after a
+     * crash.
+     */
+    boolean isClosed() {
+        return isClosed;
+    }
+
+    @Override
+    public synchronized void close() {
+        isClosed = true;
+        retained.close();
+        if (scan != null) {
+            scan.cancel(false);
+        }
+    }
+}

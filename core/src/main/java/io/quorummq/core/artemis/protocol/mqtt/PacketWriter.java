@@ -1,0 +1,165 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.protocol.mqtt;
+
+import io.netty.channel.Channel;
+import io.netty.handler.codec.mqtt.MqttConnectReturnCode;
+import io.netty.handler.codec.mqtt.MqttFixedHeader;
+import io.netty.handler.codec.mqtt.MqttMessage;
+import io.netty.handler.codec.mqtt.MqttMessageBuilders;
+import io.netty.handler.codec.mqtt.MqttMessageIdVariableHeader;
+import io.netty.handler.codec.mqtt.MqttMessageType;
+import io.netty.handler.codec.mqtt.MqttProperties;
+import io.netty.handler.codec.mqtt.MqttProperties.MqttPropertyType;
+import io.netty.handler.codec.mqtt.MqttPubReplyMessageVariableHeader;
+import io.netty.handler.codec.mqtt.MqttQoS;
+import io.netty.util.ReferenceCountUtil;
+import io.quorummq.core.OneLine;
+import io.quorummq.core.thread.Unattended;
+import java.time.Duration;
+import org.apache.activemq.artemis.core.io.IOCallback;
+import org.apache.activemq.artemis.core.persistence.OperationContext;
+import org.apache.activemq.artemis.core.protocol.mqtt.MQTTProtocolManager;
+import org.apache.activemq.artemis.core.protocol.mqtt.MQTTReasonCodes;
+import org.apache.activemq.artemis.core.protocol.mqtt.MQTTUtil;
+import org.apache.activemq.artemis.core.remoting.impl.netty.NettyConnection;
+import org.jspecify.annotations.Nullable;
+
+/** Sends packets to one client in order, each only after all earlier writes for its session are durable. */
+final class PacketWriter {
+    private static final int REASON_CHARACTERS_MAX = 300;
+
+    private final ArtemisSession artemis;
+    private final MQTTProtocolManager protocol;
+    private final Channel channel;
+    private volatile OperationContext writes;
+
+    PacketWriter(ArtemisSession artemis, MQTTProtocolManager protocol) {
+        this.artemis = artemis;
+        this.protocol = protocol;
+        this.channel = ((NettyConnection) artemis.connection().getTransportConnection()).getChannel();
+        this.writes = artemis.session().getSessionContext();
+    }
+
+    void followWritesOf(OperationContext session) {
+        writes = session;
+    }
+
+    boolean isOpen() {
+        return channel.isActive();
+    }
+
+    void send(MqttMessage packet) {
+        send(packet, () -> {});
+    }
+
+    /** Sends the packet once earlier writes are durable. If a write has failed, closes the connection instead. */
+    void send(MqttMessage packet, Runnable afterward) {
+        writes.executeOnCompletion(new IOCallback() {
+            @Override
+            public void done() {
+                sendNow(packet);
+                afterward.run();
+            }
+
+            @Override
+            public void onError(int code, String message) {
+                ReferenceCountUtil.release(packet);
+                close();
+            }
+        });
+    }
+
+    /** Sends PUBACK, PUBREC, PUBREL or PUBCOMP. */
+    void reply(MqttMessageType type, int packetId, byte reasonCode) {
+        var qos = type == MqttMessageType.PUBREL ? MqttQoS.AT_LEAST_ONCE : MqttQoS.AT_MOST_ONCE;
+        send(new MqttMessage(
+                new MqttFixedHeader(type, false, qos, false, 0),
+                artemis.isMqtt5()
+                        ? new MqttPubReplyMessageVariableHeader(packetId, reasonCode, MqttProperties.NO_PROPERTIES)
+                        : MqttMessageIdVariableHeader.from(packetId)));
+    }
+
+    /** Sends a packet immediately. Use only for packets that do not confirm a write. */
+    void sendNow(MqttMessage packet) {
+        if (channel.isActive() && protocol.invokeOutgoing(packet, artemis.connection()) == null) {
+            MQTTUtil.logMessage(
+                    artemis.state(), packet, false, artemis.session().getVersion());
+            var unused = channel.writeAndFlush(packet, channel.voidPromise());
+        } else {
+            ReferenceCountUtil.release(packet);
+        }
+    }
+
+    /** Responds to CONNECT with an MQTT 5 reason code or the closest MQTT 3 return code, and closes the connection. */
+    void rejectConnect(byte reasonCode, @Nullable String reason) {
+        if (reasonCode != MQTTReasonCodes.MALFORMED_PACKET) {
+            sendNow(MqttMessageBuilders.connAck()
+                    .returnCode(MqttConnectReturnCode.valueOf(artemis.isMqtt5() ? reasonCode : returnCode(reasonCode)))
+                    .properties(properties(reason))
+                    .build());
+        }
+        close();
+    }
+
+    private static byte returnCode(byte reasonCode) {
+        return switch (reasonCode) {
+            case MQTTReasonCodes.CLIENT_IDENTIFIER_NOT_VALID -> MQTTReasonCodes.IDENTIFIER_REJECTED_3;
+            case MQTTReasonCodes.BAD_USER_NAME_OR_PASSWORD, MQTTReasonCodes.NOT_AUTHORIZED ->
+                MQTTReasonCodes.NOT_AUTHORIZED_3;
+            default -> MQTTReasonCodes.SERVER_UNAVAILABLE_3;
+        };
+    }
+
+    /** Closes the connection after the pending acknowledgements have been sent and the linger time has passed. */
+    void disconnect(byte reasonCode, @Nullable String reason, Duration linger) {
+        afterWrites(() -> {
+            sendDisconnect(reasonCode, reason);
+            if (channel.isActive()) {
+                Unattended.after(channel.eventLoop(), linger, this::close);
+            }
+        });
+    }
+
+    /** Runs the step once earlier writes are durable. If a write has failed, closes the connection instead. */
+    void afterWrites(Runnable step) {
+        writes.executeOnCompletion(new IOCallback() {
+            @Override
+            public void done() {
+                step.run();
+            }
+
+            @Override
+            public void onError(int code, String message) {
+                close();
+            }
+        });
+    }
+
+    void disconnectNow(byte reasonCode) {
+        sendDisconnect(reasonCode, null);
+        close();
+    }
+
+    /** Sends DISCONNECT to an MQTT 5 client. In MQTT 3, only clients send it. */
+    private void sendDisconnect(byte reasonCode, @Nullable String reason) {
+        if (artemis.isMqtt5()) {
+            sendNow(MqttMessageBuilders.disconnect()
+                    .reasonCode(reasonCode)
+                    .properties(properties(reason))
+                    .build());
+        }
+    }
+
+    private static MqttProperties properties(@Nullable String reason) {
+        var properties = new MqttProperties();
+        if (reason != null) {
+            properties.add(new MqttProperties.StringProperty(
+                    MqttPropertyType.REASON_STRING.value(), OneLine.of(reason, REASON_CHARACTERS_MAX)));
+        }
+        return properties;
+    }
+
+    void close() {
+        artemis.connection().getTransportConnection().forceClose();
+    }
+}

@@ -1,0 +1,194 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.protocol.mqtt;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.stream.IntStream;
+import org.apache.activemq.artemis.api.core.ICoreMessage;
+import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.api.core.QueueConfiguration;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.persistence.impl.journal.LargeServerMessageImpl;
+import org.apache.activemq.artemis.core.protocol.mqtt.MQTTUtil;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.Queue;
+import org.apache.activemq.artemis.core.transaction.Transaction;
+import org.apache.activemq.artemis.core.transaction.TransactionOperationAbstract;
+import org.apache.activemq.artemis.core.transaction.impl.TransactionImpl;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Stores the retained message of each topic in its own queue. A new value is added before the older ones are deleted,
+ * so a crash can leave several values but never none; the one with the highest id is current. Until that cleanup, an
+ * empty message represents a deleted value.
+ */
+final class RetainedMessages {
+    private static final Logger LOG = LoggerFactory.getLogger(RetainedMessages.class);
+    private static final int LOCKS = 64;
+
+    private final ActiveMQServer server;
+
+    /** The newest value of each queue, for as long as it may not be visible in the queue yet. */
+    private final Map<Queue, Value> arriving = new ConcurrentHashMap<>();
+
+    /** The newest durable value of each queue whose older values have not been deleted yet. */
+    private final Map<Queue, Value> superseding = new ConcurrentHashMap<>();
+
+    /** Striped locks that prevent a value from being deleted while it is being copied. */
+    private final List<Object> locks =
+            IntStream.range(0, LOCKS).mapToObj(i -> new Object()).toList();
+
+    private @Nullable Executor cleaner;
+    private volatile boolean isClosed;
+
+    RetainedMessages(ActiveMQServer server) {
+        this.server = server;
+    }
+
+    /**
+     * Retains a message that was published with the retain flag, regardless of its QoS, and ignores all others.
+     *
+     * @param tx the transaction of the message, or null if it has none
+     */
+    void update(Message published, @Nullable Transaction tx) throws Exception {
+        if (!published.getBooleanProperty(MQTTUtil.MQTT_MESSAGE_RETAIN_KEY)) {
+            return;
+        }
+        var address = server.getAddressInfo(published.getAddressSimpleString());
+        if (address != null && address.isTemporary()) {
+            return; // sending there needs no permission, and the value would outlive the address
+        }
+        var name = SimpleString.of(MQTTUtil.MQTT_RETAIN_ADDRESS_PREFIX + published.getAddress());
+        var queue = server.locateQueue(name);
+        if (queue == null && !isEmpty(published)) {
+            queue = server.createQueue(QueueConfiguration.of(name).setAutoCreated(true), true);
+        }
+        if (queue == null) {
+            return;
+        }
+        var storage = server.getStorageManager();
+        var message = LargeServerMessageImpl.checkLargeMessage(
+                published.copy(storage.generateID()).setDurable(true), storage);
+        var used = tx == null ? new TransactionImpl(storage) : tx;
+        try {
+            add(queue, new Value(message, message.getMessageID()), used);
+            if (tx == null) {
+                used.commit();
+            }
+        } catch (Exception e) {
+            used.tryRollback();
+            throw e;
+        }
+    }
+
+    private void add(Queue queue, Value value, Transaction tx) throws Exception {
+        MQTTUtil.sendMessageDirectlyToQueue(
+                server.getStorageManager(), server.getPostOffice(), value.message(), queue, tx);
+        arriving.merge(queue, value, Value::newer);
+        tx.addOperation(new TransactionOperationAbstract() {
+            @Override
+            public void afterCommit(Transaction committed) {
+                if (superseding.merge(queue, value, Value::newer).id() == value.id()) {
+                    cleaner().execute(() -> deleteSuperseded(queue));
+                } else {
+                    arriving.remove(queue, value);
+                }
+            }
+
+            @Override
+            public void afterRollback(Transaction rolledBack) {
+                arriving.remove(queue, value);
+            }
+        });
+    }
+
+    private synchronized Executor cleaner() {
+        if (cleaner == null) {
+            cleaner = server.getExecutorFactory().getExecutor();
+        }
+        return cleaner;
+    }
+
+    private void deleteSuperseded(Queue queue) {
+        var newest = superseding.remove(queue);
+        if (newest == null || isClosed) {
+            return;
+        }
+        synchronized (lockOf(queue)) {
+            try {
+                server.getStorageManager().clearContext();
+                queue.deleteMatchingReferences(new MatchingMessages(message -> message.getMessageID() < newest.id()));
+                if (isEmpty(newest.message())) {
+                    queue.deleteMatchingReferences(
+                            new MatchingMessages(message -> message.getMessageID() == newest.id()));
+                }
+            } catch (Exception e) {
+                LOG.debug("Failed to delete old messages of {}. Will retry with its next message.", queue.getName(), e);
+            } finally {
+                arriving.remove(queue, newest);
+            }
+        }
+    }
+
+    /** Adds the retained messages of all topics that match this address to the queue of a subscription. */
+    void copyTo(Queue subscription, SimpleString address) throws Exception {
+        var storage = server.getStorageManager();
+        var tx = new TransactionImpl(storage);
+        try {
+            var pattern = SimpleString.of(MQTTUtil.MQTT_RETAIN_ADDRESS_PREFIX + address);
+            for (var name : server.bindingQuery(pattern).getQueueNames()) {
+                var queue = server.locateQueue(name);
+                var copy = queue == null ? Optional.<Message>empty() : copyOfNewest(queue);
+                if (copy.isPresent()) {
+                    copy.get().putStringProperty(MQTTUtil.MQTT_MESSAGE_RETAIN_INITIAL_DISTRIBUTION_KEY, (String) null);
+                    MQTTUtil.sendMessageDirectlyToQueue(storage, server.getPostOffice(), copy.get(), subscription, tx);
+                }
+            }
+            tx.commit();
+        } catch (Exception e) {
+            tx.tryRollback();
+            throw e;
+        }
+    }
+
+    private Optional<Message> copyOfNewest(Queue queue) {
+        synchronized (lockOf(queue)) {
+            var newest = arriving.get(queue);
+            try (var stored = queue.browserIterator()) {
+                while (stored.hasNext()) {
+                    var ref = stored.next();
+                    if (newest == null || ref.getMessageID() > newest.id()) {
+                        newest = new Value(ref.getMessage(), ref.getMessageID());
+                    }
+                }
+            }
+            return Optional.ofNullable(newest)
+                    .map(Value::message)
+                    .filter(message -> !isEmpty(message) && !message.isExpired())
+                    .map(message -> message.copy(server.getStorageManager().generateID()));
+        }
+    }
+
+    private static boolean isEmpty(Message message) {
+        return !message.isLargeMessage() && message instanceof ICoreMessage core && core.getBodyBufferSize() == 0;
+    }
+
+    private Object lockOf(Queue queue) {
+        return locks.get(Math.floorMod(queue.getID(), LOCKS));
+    }
+
+    void close() {
+        isClosed = true;
+    }
+
+    private record Value(Message message, long id) {
+        Value newer(Value other) {
+            return other.id > id ? other : this;
+        }
+    }
+}

@@ -1,0 +1,23 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.protocol.mqtt;
+
+/** One step of an unfinished QoS 2 exchange. Only a sent packet refers to a queue and a message. */
+record StoredPacket(Step step, int packetId, long queueId, long messageId) {
+    static StoredPacket received(int packetId) {
+        return new StoredPacket(Step.RECEIVED, packetId, 0, 0);
+    }
+
+    static StoredPacket released(int packetId) {
+        return new StoredPacket(Step.RELEASED, packetId, 0, 0);
+    }
+
+    /** The state of an exchange. The constant names are stored in the journal. */
+    enum Step {
+        /** The broker has stored the client's message and waits for PUBREL. */
+        RECEIVED,
+        /** The broker has sent a message and waits for PUBREC. */
+        SENT,
+        /** The broker has sent PUBREL and waits for PUBCOMP. */
+        RELEASED
+    }
+}

@@ -1,0 +1,192 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.protocol.mqtt;
+
+import io.quorummq.core.artemis.extension.PrivateField;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.config.WildcardConfiguration;
+import org.apache.activemq.artemis.core.io.IOCallback;
+import org.apache.activemq.artemis.core.protocol.mqtt.MQTTSessionState;
+import org.apache.activemq.artemis.core.protocol.mqtt.MQTTStateManager;
+import org.apache.activemq.artemis.core.protocol.mqtt.MQTTUtil;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.Queue;
+import org.apache.activemq.artemis.core.transaction.impl.TransactionImpl;
+import org.apache.activemq.artemis.utils.CompositeAddress;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Manages the subscriptions of all MQTT sessions and their queues. They are stored in Artemis' format and location, but
+ * this class writes them, because Artemis does not wait for the write and deletes with a selector that contains the
+ * unescaped client id.
+ */
+final class SubscriptionStore {
+    private static final Logger LOG = LoggerFactory.getLogger(SubscriptionStore.class);
+
+    private final ActiveMQServer server;
+    private volatile @Nullable MQTTStateManager states;
+
+    /** The queue that stores the subscriptions, or null if {@code mqtt-subscription-persistence-enabled} is false. */
+    private volatile @Nullable Queue store;
+
+    /** Avoids searching all sessions on brokers that have no shared subscriptions. */
+    private volatile boolean hasSeenShared;
+
+    SubscriptionStore(ActiveMQServer server) {
+        this.server = server;
+    }
+
+    /** Takes over writing the subscriptions after Artemis has loaded them. */
+    void open(MQTTStateManager loaded) {
+        PrivateField.replace(MQTTStateManager.class, "subscriptionPersistenceEnabled", loaded, false);
+        if (server.getConfiguration().isMqttSubscriptionPersistenceEnabled()) {
+            store = server.locateQueue(MQTTUtil.MQTT_SESSION_STORE);
+        }
+        states = loaded;
+        all().values().forEach(state -> state.getSubscriptionsPlusID().keySet().forEach(this::note));
+    }
+
+    /** Returns a copy of Artemis' session states, keyed by client id. */
+    Map<String, MQTTSessionState> all() {
+        return states().getSessionStates();
+    }
+
+    /** Makes Artemis report the session as present, and keep it if the connection fails before CONNACK. */
+    void resume(String clientId) throws Exception {
+        states().getSessionState(clientId).setClientSessionExpiryInterval(ArtemisSession.NEVER_EXPIRES);
+    }
+
+    SimpleString address(String filter) {
+        var topic = MQTTUtil.decomposeSharedSubscriptionTopicFilter(CompositeAddress.extractAddressName(filter))
+                .getB();
+        return SimpleString.of(MQTTUtil.getCoreAddressFromMqttTopic(topic, wildcards()));
+    }
+
+    SimpleString queueName(String clientId, String filter) {
+        return SimpleString.of(
+                MQTTUtil.getCoreQueueFromMqttTopic(CompositeAddress.extractAddressName(filter), clientId, wildcards()));
+    }
+
+    boolean has(String clientId, String filter) {
+        var state = all().get(clientId);
+        return state != null && state.getSubscription(filter) != null;
+    }
+
+    /** Returns whether any session has a shared subscription that uses this queue. */
+    boolean isShared(String queue) {
+        return hasSeenShared
+                && all().values().stream()
+                        .flatMap(state -> state.getSubscriptionsPlusID().keySet().stream())
+                        .anyMatch(filter -> MQTTUtil.isSharedSubscription(filter)
+                                && queueName("", filter).toString().equals(queue));
+    }
+
+    /** Records whether the filter is a shared subscription. Must be called for every subscription. */
+    void note(String filter) {
+        if (MQTTUtil.isSharedSubscription(filter)) {
+            hasSeenShared = true;
+        }
+    }
+
+    /** Returns the topic filters of an existing session. */
+    Set<String> filters(String clientId) throws Exception {
+        return states().getSessionState(clientId).getSubscriptionsPlusID().keySet();
+    }
+
+    /** Returns the queue that was created for this subscription. */
+    Optional<Queue> queue(String clientId, String filter) {
+        return Optional.ofNullable(server.locateQueue(queueName(clientId, filter)))
+                .filter(queue -> queue.getAddress().equals(address(filter)));
+    }
+
+    /** Replaces the stored subscriptions of a session, in the operation context of this thread. */
+    void store(MQTTSessionState state) throws Exception {
+        store(state, server.getStorageManager().generateID());
+    }
+
+    private void store(MQTTSessionState state, long messageId) throws Exception {
+        var queue = store;
+        if (queue != null) {
+            var storage = server.getStorageManager();
+            var message = MQTTStateManager.serializeState(state, messageId);
+            var tx = new TransactionImpl(storage);
+            MQTTUtil.sendMessageDirectlyToQueue(storage, server.getPostOffice(), message, queue, tx);
+            tx.commit();
+        }
+    }
+
+    /** Deletes the subscriptions and the queues of a session that has no connection. */
+    void delete(String clientId, boolean areStored) throws Exception {
+        var filters = filters(clientId);
+        states().removeSessionState(clientId);
+        for (var filter : filters) {
+            deleteQueue(clientId, filter);
+        }
+        var ofEarlierVersions = SimpleString.of(MQTTUtil.QOS2_MANAGEMENT_QUEUE_PREFIX + clientId);
+        if (server.locateQueue(ofEarlierVersions) != null) {
+            server.destroyQueue(ofEarlierVersions, null, true, false, true);
+        }
+        if (areStored) {
+            deleteStored(clientId);
+        }
+    }
+
+    /** Deletes the queue of a subscription, unless it has other consumers or subscribers. */
+    void deleteQueue(String clientId, String filter) throws Exception {
+        var queue = queue(clientId, filter).orElse(null);
+        if (queue == null
+                || queue.getConsumerCount() > 0
+                || (MQTTUtil.isSharedSubscription(filter)
+                        && isShared(queue.getName().toString()))) {
+            return;
+        }
+        if (queue.isConfigurationManaged()) {
+            queue.deleteAllReferences();
+        } else {
+            server.destroyQueue(queue.getName(), null, true, false, true);
+        }
+    }
+
+    /**
+     * Deletes the stored subscriptions. The last update may not have reached the queue yet, so an empty update is
+     * stored first, and both are deleted once it is durable.
+     */
+    private void deleteStored(String clientId) throws Exception {
+        var queue = store;
+        if (queue == null) {
+            return;
+        }
+        var lastId = server.getStorageManager().generateID();
+        store(new MQTTSessionState(clientId), lastId);
+        var key = SimpleString.of(clientId);
+        server.getStorageManager().afterCompleteOperations(new IOCallback() {
+            @Override
+            public void done() {
+                try {
+                    queue.deleteMatchingReferences(new MatchingMessages(
+                            message -> message.getMessageID() <= lastId && key.equals(message.getLastValueProperty())));
+                } catch (Exception e) {
+                    onError(0, e.toString());
+                }
+            }
+
+            @Override
+            public void onError(int code, String reason) {
+                LOG.debug("Failed to delete an empty MQTT session, which the next leader will delete: {}", reason);
+            }
+        });
+    }
+
+    private WildcardConfiguration wildcards() {
+        return server.getConfiguration().getWildcardConfiguration();
+    }
+
+    private MQTTStateManager states() {
+        return Objects.requireNonNull(states);
+    }
+}

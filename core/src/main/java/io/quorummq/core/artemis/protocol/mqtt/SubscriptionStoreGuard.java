@@ -1,0 +1,44 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.protocol.mqtt;
+
+import org.apache.activemq.artemis.api.core.ActiveMQException;
+import org.apache.activemq.artemis.api.core.ActiveMQSecurityException;
+import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.postoffice.QueueBinding;
+import org.apache.activemq.artemis.core.protocol.mqtt.MQTTUtil;
+import org.apache.activemq.artemis.core.server.ServerSession;
+import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerConsumerPlugin;
+import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerMessagePlugin;
+import org.apache.activemq.artemis.core.transaction.Transaction;
+import org.apache.activemq.artemis.utils.CompositeAddress;
+
+/** Prevents clients of any protocol from modifying the queue that stores the subscriptions of all MQTT sessions. */
+final class SubscriptionStoreGuard implements ActiveMQServerMessagePlugin, ActiveMQServerConsumerPlugin {
+    private static final SimpleString STORE = SimpleString.of(MQTTUtil.MQTT_SESSION_STORE);
+
+    @Override
+    public void beforeSend(
+            ServerSession session, Transaction tx, Message message, boolean direct, boolean noAutoCreateQueue)
+            throws ActiveMQException {
+        var address = message.getAddressSimpleString();
+        if (address != null
+                && address.startsWith(STORE)
+                && STORE.equals(CompositeAddress.extractAddressName(address))) {
+            throw rejection();
+        }
+    }
+
+    @Override
+    public void beforeCreateConsumer(
+            long id, QueueBinding binding, SimpleString filter, boolean browseOnly, boolean supportLargeMessage)
+            throws ActiveMQException {
+        if (!browseOnly && STORE.equals(binding.getUniqueName())) {
+            throw rejection();
+        }
+    }
+
+    private static ActiveMQException rejection() {
+        return new ActiveMQSecurityException("Address " + STORE + " is reserved for the state of MQTT sessions");
+    }
+}

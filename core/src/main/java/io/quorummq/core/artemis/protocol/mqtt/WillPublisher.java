@@ -1,0 +1,55 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.protocol.mqtt;
+
+import io.quorummq.core.artemis.extension.InternalQueues;
+import io.quorummq.core.artemis.security.CredentialSecurityManager;
+import io.quorummq.core.credential.Refusals;
+import org.apache.activemq.artemis.api.core.ActiveMQSecurityException;
+import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.api.core.RoutingType;
+import org.apache.activemq.artemis.core.protocol.mqtt.MQTTUtil;
+import org.apache.activemq.artemis.core.security.CheckType;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.utils.CompositeAddress;
+import org.jspecify.annotations.Nullable;
+
+/** Publishes wills, with the permissions that the owner of the session has at that time. */
+record WillPublisher(
+        ActiveMQServer server, CredentialSecurityManager security, RetainedMessages retained, Refusals refusals) {
+
+    /**
+     * Publishes a will. A will that is rejected is logged and discarded.
+     *
+     * @param connection the publisher of the connection that registered the will, or null if that connection was to
+     *     an earlier leader
+     */
+    void publish(Will will, String owner, @Nullable Publisher connection, long now) {
+        var message = will.publishedAt(now, server.getStorageManager().generateID());
+        try {
+            if (connection == null) {
+                route(message, owner);
+            } else {
+                connection.send(message, null);
+            }
+            retained.update(message, null);
+        } catch (Exception e) {
+            refusals.add(
+                    owner,
+                    null,
+                    () -> "discarding the will message to " + message.getAddress() + ": " + e.getMessage());
+        }
+    }
+
+    private void route(Message message, String owner) throws Exception {
+        var address = CompositeAddress.extractAddressName(message.getAddressSimpleString());
+        var queue = CompositeAddress.extractQueueName(message.getAddressSimpleString());
+        if (InternalQueues.of(queue).isPresent()
+                || address.toString().equals(MQTTUtil.MQTT_SESSION_STORE)
+                || security.lacking(owner, address, CheckType.SEND).isPresent()) {
+            throw new ActiveMQSecurityException("the user lacks permission send on address " + address);
+        }
+        var known = server.getAddressInfo(address);
+        message.setDurable(true).setRoutingType(known == null ? RoutingType.MULTICAST : known.getRoutingType());
+        server.getPostOffice().route(message, false);
+    }
+}

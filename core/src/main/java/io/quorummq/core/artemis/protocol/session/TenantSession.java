@@ -1,0 +1,568 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.protocol.session;
+
+import io.quorummq.core.CmqException;
+import io.quorummq.core.artemis.feature.half.JmsHalves;
+import io.quorummq.core.artemis.feature.tenant.Owners;
+import io.quorummq.core.artemis.limit.LimitExceededException;
+import io.quorummq.core.artemis.limit.OpenTransaction;
+import io.quorummq.core.artemis.limit.OpenTransactions;
+import io.quorummq.core.artemis.limit.SessionUsage;
+import io.quorummq.core.artemis.queue.catalog.DeletionRules;
+import io.quorummq.core.artemis.queue.send.Refusal;
+import io.quorummq.core.artemis.security.CreationRules;
+import io.quorummq.core.limit.Limit;
+import io.quorummq.core.thread.Calls;
+import io.quorummq.core.thread.Unattended;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import javax.transaction.xa.XAException;
+import javax.transaction.xa.Xid;
+import org.apache.activemq.artemis.api.core.ActiveMQException;
+import org.apache.activemq.artemis.api.core.ActiveMQExceptionType;
+import org.apache.activemq.artemis.api.core.AutoCreateResult;
+import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.api.core.QueueConfiguration;
+import org.apache.activemq.artemis.api.core.RoutingType;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.api.core.client.ClientSession;
+import org.apache.activemq.artemis.core.exception.ActiveMQXAException;
+import org.apache.activemq.artemis.core.persistence.OperationContext;
+import org.apache.activemq.artemis.core.postoffice.RoutingStatus;
+import org.apache.activemq.artemis.core.protocol.mqtt.MQTTConnection;
+import org.apache.activemq.artemis.core.server.ActiveMQMessageBundle;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.AddressQueryResult;
+import org.apache.activemq.artemis.core.server.BindingQueryResult;
+import org.apache.activemq.artemis.core.server.LargeServerMessage;
+import org.apache.activemq.artemis.core.server.Queue;
+import org.apache.activemq.artemis.core.server.QueueQueryResult;
+import org.apache.activemq.artemis.core.server.RoutingContext;
+import org.apache.activemq.artemis.core.server.ServerConsumer;
+import org.apache.activemq.artemis.core.server.impl.AddressInfo;
+import org.apache.activemq.artemis.core.server.impl.QueueConfigurationUtils;
+import org.apache.activemq.artemis.core.server.impl.ServerSessionImpl;
+import org.apache.activemq.artemis.core.settings.impl.AddressSettings;
+import org.apache.activemq.artemis.core.transaction.Transaction;
+import org.apache.activemq.artemis.protocol.amqp.broker.ActiveMQProtonRemotingConnection;
+import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
+import org.apache.activemq.artemis.spi.core.protocol.SessionCallback;
+import org.apache.activemq.artemis.utils.CompositeAddress;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An Artemis session that hides the addresses of other tenants. Permissions already prevent their use, but Artemis
+ * answers queries without a permission check, and its errors reveal whether an address exists.
+ */
+public final class TenantSession extends ServerSessionImpl {
+    private final Admission admission;
+    private final SessionNames names;
+    private final CreationRules creationRules;
+    private final SessionUsage usage;
+    private final ClosedConsumers closedConsumers = new ClosedConsumers();
+
+    /** Whether this is the session on which an OpenWire connection begins its transactions. False during construction. */
+    private final boolean beginsOpenWireTransactions;
+
+    /** Creates a session with the same arguments that Artemis uses for its own. */
+    public TenantSession(
+            String name,
+            String username,
+            String password,
+            String validatedUser,
+            int minLargeMessageSize,
+            boolean autoCommitSends,
+            boolean autoCommitAcks,
+            boolean preAcknowledge,
+            boolean xa,
+            RemotingConnection connection,
+            ActiveMQServer server,
+            String defaultAddress,
+            @Nullable SessionCallback callback,
+            OperationContext context,
+            Map<SimpleString, RoutingType> prefixes,
+            String securityDomain,
+            boolean isLegacyProducer,
+            Admission admission,
+            SessionUsage usage)
+            throws Exception {
+        super(
+                name,
+                username,
+                password,
+                validatedUser,
+                minLargeMessageSize,
+                autoCommitSends,
+                autoCommitAcks,
+                preAcknowledge,
+                server.getConfiguration().isPersistDeliveryCountBeforeDelivery(),
+                xa,
+                connection,
+                server,
+                SimpleString.of(defaultAddress),
+                callback,
+                context,
+                prefixes,
+                securityDomain,
+                isLegacyProducer);
+        this.admission = admission;
+        this.creationRules = new CreationRules(server, admission.security(), this);
+        this.usage = usage;
+        this.beginsOpenWireTransactions = callback == null && usage.isOpenWire();
+        this.names = new SessionNames(
+                server, admission.security(), username, admission.security().tenantOf(username));
+    }
+
+    private boolean reaches(SimpleString address) {
+        return names.reaches(removePrefix(address));
+    }
+
+    @Override
+    public QueueQueryResult executeQueueQuery(SimpleString name) throws Exception {
+        var own = names.queue(removePrefix(name));
+        closedConsumers.queried(own);
+        if (names.reachesQueue(own)) {
+            return super.executeQueueQuery(own);
+        }
+        var missing = QueueConfiguration.of(own);
+        QueueConfigurationUtils.applyDynamicDefaults(missing, new AddressSettings());
+        return new QueueQueryResult(missing, 0, 0, false, false, null);
+    }
+
+    @Override
+    public AddressQueryResult executeAddressQuery(SimpleString name) throws Exception {
+        return reaches(name)
+                ? super.executeAddressQuery(name)
+                : new AddressQueryResult(name, null, -1, false, false, false, false, -1);
+    }
+
+    @Override
+    public BindingQueryResult executeBindingQuery(SimpleString address) throws Exception {
+        if (!reaches(address)) {
+            return new BindingQueryResult(
+                    false, null, List.of(), false, false, false, -1, false, false, null, false, 0, -1L);
+        }
+        return super.executeBindingQuery(address);
+    }
+
+    @Override
+    public @Nullable AddressInfo getAddress(SimpleString address) {
+        return reaches(address) ? super.getAddress(address) : null;
+    }
+
+    @Override
+    public @Nullable SimpleString getMatchingQueue(SimpleString address, RoutingType routing) throws Exception {
+        return reaches(address) ? super.getMatchingQueue(address, routing) : null;
+    }
+
+    @Override
+    public AutoCreateResult checkAutoCreate(QueueConfiguration queue) throws Exception {
+        if (reaches(queue.getAddress())
+                || (queue.isTemporary() && Owners.isRandom(queue.getAddress().toString()))) {
+            return super.checkAutoCreate(named(queue));
+        }
+        if (getRemotingConnection() instanceof ActiveMQProtonRemotingConnection) {
+            return AutoCreateResult.NOT_FOUND;
+        }
+        // The other protocols would go on to query the server directly.
+        throw names.missing(queue.getAddress());
+    }
+
+    private QueueConfiguration named(QueueConfiguration queue) {
+        return names.tenant().isDefault()
+                ? queue
+                : queue.setAddress(queue.getAddress()).setName(names.queue(removePrefix(queue.getName())));
+    }
+
+    @Override
+    public AddressInfo createAddress(AddressInfo address, boolean autoCreated) throws Exception {
+        var bare = removePrefix(address.getName());
+        var isClaimed = admission.tenants().claim(bare, names.tenant());
+        return making(bare, () -> {
+            if (!isClaimed && !address.isTemporary()) {
+                creationRules.checkPermanentAddress(bare);
+            }
+            admission.limits().queues().requireRoomForAddress(bare, remotingConnection.getRemoteAddress());
+            if ((isClaimed || address.isTemporary()) && server.getAddressInfo(bare) == null) {
+                usage.connection().addQueue(bare);
+            }
+            if (address.getRoutingTypes().contains(RoutingType.MULTICAST)) {
+                admission.tenants().requireRoomForTopic(bare);
+            }
+            return super.createAddress(isClaimed ? address.setTemporary(true) : address, autoCreated);
+        });
+    }
+
+    @Override
+    public Queue createQueue(QueueConfiguration queue) throws Exception {
+        var address = removePrefix(queue.getAddress());
+        if (queue.isTemporary()) {
+            admission.tenants().claim(address, names.tenant());
+        }
+        return making(address, () -> super.createQueue(admitted(queue, queue.isTemporary())));
+    }
+
+    @Override
+    public void createSharedQueue(QueueConfiguration queue) throws Exception {
+        making(removePrefix(queue.getAddress()), () -> {
+            super.createSharedQueue(admitted(queue, false));
+            return queue;
+        });
+    }
+
+    private QueueConfiguration admitted(QueueConfiguration queue, boolean endsWithConnection) throws ActiveMQException {
+        var name = removePrefix(named(queue).getName());
+        var address = removePrefix(queue.getAddress());
+
+        var isNested = admission.security().owners().areSeveral() && CompositeAddress.isFullyQualified(name);
+        // The next leader would not know which tenant owns an address with a random name.
+        if (isNested
+                || !names.reachesQueue(name)
+                || (!names.tenant().isDefault() && queue.isDurable() && Owners.isRandom(address.toString()))) {
+            throw names.missing(name);
+        }
+        var bare = QueueConfiguration.of(queue).setName(name).setAddress(address);
+        creationRules.checkQueue(bare, endsWithConnection);
+        admission.limits().queues().requireRoom(bare, remotingConnection.getRemoteAddress());
+        admission.tenants().requireRoom(bare);
+        if ((queue.isTemporary() || !queue.isDurable()) && server.locateQueue(name) == null) {
+            usage.connection().addQueue(name);
+        }
+        return queue;
+    }
+
+    private <T> T making(SimpleString address, Callable<T> make) throws Exception {
+        try {
+            if (!names.reaches(address)) {
+                throw names.missing(address);
+            }
+            return make.call();
+        } catch (CmqException tooMany) {
+            throw usage.connection().reported(LimitExceededException.of(tooMany));
+        } catch (LimitExceededException tooMany) {
+            throw usage.connection().reported(tooMany);
+        } finally {
+            admission.tenants().release(address);
+        }
+    }
+
+    @Override
+    public void deleteQueue(SimpleString name, boolean enforceSecurity) throws Exception {
+        // Artemis deletes a shared MQTT subscription with its last consumer, even though other subscribers may be
+        // offline.
+        if (remotingConnection instanceof MQTTConnection && admission.mqtt().isSharedSubscription(name)) {
+            return;
+        }
+        var own = existing(name);
+        if (!closedConsumers.explainsDeletionOf(own) || !DeletionRules.isOfJms(server, this)) {
+            super.deleteQueue(own, enforceSecurity);
+        }
+    }
+
+    @Override
+    public void closeConsumer(long id) throws Exception {
+        var consumer = locateConsumer(id);
+        if (consumer != null) {
+            closedConsumers.closed(consumer.getQueue());
+        }
+        super.closeConsumer(id);
+    }
+
+    @Override
+    public ServerConsumer createConsumer(
+            long id,
+            SimpleString queue,
+            SimpleString filter,
+            int priority,
+            boolean browseOnly,
+            boolean supportLargeMessage,
+            Integer credits,
+            boolean enforceSecurity)
+            throws Exception {
+        var name = existing(queue);
+        usage.addConsumer(id);
+        try {
+            return super.createConsumer(
+                    id, name, filter, priority, browseOnly, supportLargeMessage, credits, enforceSecurity);
+        } finally {
+            if (locateConsumer(id) == null) {
+                usage.removeLink(id);
+            }
+        }
+    }
+
+    @Override
+    public boolean removeConsumer(long id) throws Exception {
+        usage.removeLink(id);
+        return super.removeConsumer(id);
+    }
+
+    @Override
+    public void addProducer(String name, String protocol, String address) {
+        usage.addProducer(name);
+        super.addProducer(name, protocol, address);
+    }
+
+    @Override
+    public void removeProducer(String name) {
+        usage.removeLink(name);
+        super.removeProducer(name);
+    }
+
+    private SimpleString existing(SimpleString queue) throws ActiveMQException {
+        var own = names.queue(removePrefix(queue));
+        if (!names.reachesQueue(own)) {
+            throw ActiveMQMessageBundle.BUNDLE.noSuchQueue(own);
+        }
+        return names.tenant().isDefault() ? queue : own;
+    }
+
+    @Override
+    public boolean addUniqueMetaData(String key, String data) throws Exception {
+        checkClientId(key, data);
+        return super.addUniqueMetaData(key, names.tenant().addressOf(data));
+    }
+
+    /**
+     * Adds the tenant's prefix to a client ID in the metadata. The session could otherwise take a client ID that
+     * another tenant needs.
+     */
+    @Override
+    public void addMetaData(String key, String data) throws Exception {
+        checkClientId(key, data);
+        var tenant = names.tenant();
+        super.addMetaData(
+                key,
+                key.equals(ClientSession.JMS_SESSION_CLIENT_ID_PROPERTY)
+                        ? tenant.addressOf(tenant.nameOf(data))
+                        : data);
+    }
+
+    private void checkClientId(String key, String data) throws ActiveMQException {
+        if (key.equals(ClientSession.JMS_SESSION_CLIENT_ID_PROPERTY)) {
+            admission.security().checkClientId(getUsername(), data, remotingConnection);
+        }
+    }
+
+    /** Grants producer credits, with a delay if the Core client is exceeding a rate limit. */
+    @Override
+    public void requestProducerCredits(SimpleString address, int credits) throws Exception {
+        if (!reaches(address)) {
+            callback.sendProducerCreditsMessage(credits, address);
+            return;
+        }
+        var pause = admission.ratesAt(removePrefix(address)).pause();
+        if (pause.isZero()) {
+            super.requestProducerCredits(address, credits);
+        } else if (!isClosed()) {
+            Unattended.after(
+                    server.getScheduledPool(),
+                    pause,
+                    () -> Unattended.logFailure(
+                            new Calls(getSessionExecutor()).call(() -> {
+                                requestProducerCredits(address, credits);
+                                return credits;
+                            }),
+                            "granting producer credit for address " + address));
+        }
+    }
+
+    @Override
+    public synchronized RoutingStatus send(
+            @Nullable Transaction tx,
+            @Nullable SimpleString address,
+            RoutingType routing,
+            Message message,
+            boolean direct,
+            String sender,
+            boolean noAutoCreateQueue,
+            RoutingContext context)
+            throws Exception {
+        try {
+            usage.requireCounted(sender);
+        } catch (LimitExceededException tooMany) {
+            throw refused(tx, usage.connection().reported(tooMany));
+        }
+        if (tx == null || autoCommitSends) {
+            return route(tx, address, routing, message, direct, sender, noAutoCreateQueue, context);
+        }
+        var open = track(tx);
+        return open.perform(() -> {
+            var failure = open.failure();
+            return failure.isPresent()
+                    ? discard(message, failure.get())
+                    : route(tx, address, routing, message, direct, sender, noAutoCreateQueue, context);
+        });
+    }
+
+    /**
+     * Discards a message that was sent in a failed transaction. A Core client learns the reason when it commits,
+     * because an error for each message would only be logged.
+     */
+    private RoutingStatus discard(Message message, LimitExceededException reason) throws Exception {
+        if (message instanceof LargeServerMessage large) {
+            large.deleteFile();
+        }
+        if (!usage.isCore()) {
+            throw usage.connection().reported(reason);
+        }
+        return RoutingStatus.OK;
+    }
+
+    private RoutingStatus route(
+            @Nullable Transaction tx,
+            @Nullable SimpleString address,
+            RoutingType routing,
+            Message message,
+            boolean direct,
+            String sender,
+            boolean noAutoCreateQueue,
+            RoutingContext context)
+            throws Exception {
+        var named = address == null ? SimpleString.of(getDefaultAddress()) : address;
+        if (named == null) {
+            throw ActiveMQMessageBundle.BUNDLE.noAddress();
+        }
+        var bare = removePrefix(named);
+        if (!names.reaches(bare)) {
+            throw refused(tx, names.missing(bare));
+        }
+        var own = names.queue(bare);
+        if (!own.equals(bare)) {
+            named = own;
+            message.setAddress(own);
+        }
+        try {
+            var queue = admission.queueAt(own);
+            admission.admit(own, queue, message);
+            if (queue != null && routing != RoutingType.MULTICAST && JmsHalves.isStep(queue, message)) {
+                admission.halves().perform(this, queue, message, tx != null && !autoCommitSends);
+                return RoutingStatus.OK;
+            }
+        } catch (CmqException tooMuch) {
+            throw refused(tx, new Refusal(tooMuch.message()));
+        }
+        return super.send(tx, named, routing, message, direct, sender, noAutoCreateQueue, context);
+    }
+
+    /**
+     * Marks the transaction as rollback-only and returns the reason. Core clients do not wait for the response to a
+     * send in a transaction, so the commit has to report the error.
+     */
+    private ActiveMQException refused(@Nullable Transaction in, ActiveMQException reason) {
+        if (in != null && !autoCommitSends) {
+            in.markAsRollbackOnly(reason);
+        }
+        return reason;
+    }
+
+    private OpenTransaction track(Transaction transaction) {
+        return admission.limits().transactions().track(transaction, usage.connection());
+    }
+
+    @Override
+    public List<Long> acknowledge(long consumer, long message) throws Exception {
+        return acknowledging(() -> super.acknowledge(consumer, message));
+    }
+
+    @Override
+    public void individualAcknowledge(long consumer, long message) throws Exception {
+        acknowledging(() -> {
+            super.individualAcknowledge(consumer, message);
+            return message;
+        });
+    }
+
+    /**
+     * Runs an acknowledgement, within the transaction limits if the session is transacted. Sessions that auto-commit
+     * their sends use a transaction only to batch acknowledgements.
+     */
+    private <T> T acknowledging(Callable<T> acknowledgement) throws Exception {
+        var current = tx;
+        return current == null || autoCommitSends || autoCommitAcks
+                ? acknowledgement.call()
+                : track(current).perform(acknowledgement);
+    }
+
+    @Override
+    public Transaction newTransaction() {
+        var created = super.newTransaction();
+        if (beginsOpenWireTransactions && !isClosed()) {
+            track(created);
+        }
+        return created;
+    }
+
+    @Override
+    public synchronized void xaStart(Xid xid) throws Exception {
+        super.xaStart(xid);
+        var started = tx;
+        var failure = track(started).failure();
+        if (failure.isPresent()) {
+            tx = null;
+            server.getResourceManager().removeTransaction(xid, remotingConnection);
+            started.rollback();
+            throw failure.get();
+        }
+    }
+
+    /**
+     * Commits the branch and reports an exceeded limit as an XA rollback. After a non-XA error, the transaction manager
+     * would not know the outcome.
+     */
+    @Override
+    public synchronized void xaCommit(Xid xid, boolean onePhase) throws Exception {
+        try {
+            super.xaCommit(xid, onePhase);
+        } catch (ActiveMQException e) {
+            if (String.valueOf(e.getMessage()).startsWith(Limit.ERROR_PREFIX)) {
+                throw new ActiveMQXAException(XAException.XA_RBROLLBACK, e.getMessage());
+            }
+            throw e;
+        }
+    }
+
+    @Override
+    public synchronized void commit() throws Exception {
+        var failure = OpenTransactions.failureOf(tx);
+        try {
+            super.commit();
+        } finally {
+            failure.ifPresent(usage.connection()::reported);
+        }
+    }
+
+    /**
+     * Moves the session to a new connection and applies the limits to it, because a Core client that reattaches does
+     * not log in again.
+     */
+    @Override
+    public void transferConnection(RemotingConnection connection) {
+        super.transferConnection(connection);
+        admission.limits().reattach(connection);
+    }
+
+    /**
+     * Closes the session. A forced close discards the session's pending callbacks, so they are failed first because
+     * queues may be waiting for them.
+     */
+    @Override
+    public void close(boolean failed, boolean force) {
+        if (force && !isClosed()) {
+            getSessionContext()
+                    .onError(ActiveMQExceptionType.OBJECT_CLOSED.getCode(), "the session was forcibly closed");
+            getSessionContext().reset();
+        }
+        super.close(failed, force);
+    }
+
+    @Override
+    protected void doClose(boolean failed) throws Exception {
+        try {
+            super.doClose(failed);
+        } finally {
+            usage.close();
+        }
+    }
+}

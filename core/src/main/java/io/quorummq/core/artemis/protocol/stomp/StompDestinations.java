@@ -1,0 +1,118 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.protocol.stomp;
+
+import java.util.Map;
+import java.util.Objects;
+import org.apache.activemq.artemis.api.core.RoutingType;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.protocol.stomp.ActiveMQStompException;
+import org.apache.activemq.artemis.core.protocol.stomp.Stomp;
+import org.apache.activemq.artemis.core.protocol.stomp.StompFrame;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.ServerSession;
+import org.apache.activemq.artemis.core.server.impl.AddressInfo;
+import org.jspecify.annotations.Nullable;
+
+/** Decides whether the destination of a frame is a queue or a topic, and translates reply addresses. */
+final class StompDestinations {
+    static final String QUEUE_PREFIX = "/queue/";
+    static final String TOPIC_PREFIX = "/topic/";
+
+    private static final String JMS_QUEUE = "queue://";
+    private static final String JMS_TOPIC = "topic://";
+    private static final Map<String, String> TO_JMS = Map.of(QUEUE_PREFIX, JMS_QUEUE, TOPIC_PREFIX, JMS_TOPIC);
+    private static final Map<String, String> FROM_JMS = Map.of(
+            JMS_QUEUE,
+            QUEUE_PREFIX,
+            JMS_TOPIC,
+            TOPIC_PREFIX,
+            "temp-" + JMS_QUEUE,
+            QUEUE_PREFIX,
+            "temp-" + JMS_TOPIC,
+            TOPIC_PREFIX);
+
+    private final ActiveMQServer server;
+    private final ServerSession session;
+    private final StompOptions options;
+
+    StompDestinations(ActiveMQServer server, ServerSession session, StompOptions options) {
+        this.server = server;
+        this.session = session;
+        this.options = options;
+    }
+
+    /** Completes the headers of a SEND frame. */
+    void prepareSend(StompFrame send) throws ActiveMQStompException {
+        var headers = send.getHeadersMap();
+        var destination = destinationOf(send);
+        var stated = statedType(send, Stomp.Headers.Send.DESTINATION_TYPE);
+        if (stated == null
+                ? isTopicOnly(session.getAddress(destination))
+                : stated.equals(RoutingType.MULTICAST.name())) {
+            if (stated == null && defaultType(destination) == RoutingType.ANYCAST) {
+                // Artemis would create a queue beside the topic, and the subscribers would not get the message.
+                headers.put(Stomp.Headers.Send.DESTINATION_TYPE, RoutingType.MULTICAST.name());
+            }
+            if (!options.storesAsSent().test(session.removePrefix(destination).toString())) {
+                // Messages are persistent by default, as in JMS. Otherwise, durable subscriptions would lose confirmed
+                // messages in a failover.
+                headers.putIfAbsent(Stomp.Headers.Send.PERSISTENT, "true");
+            }
+        }
+        if (options.hasPrefixes()) {
+            headers.computeIfPresent(Stomp.Headers.Send.REPLY_TO, (name, value) -> translate(value, TO_JMS));
+        }
+    }
+
+    /** Returns whether a SUBSCRIBE frame is for a topic. */
+    boolean isTopic(StompFrame subscribe) throws ActiveMQStompException {
+        var stated = statedType(subscribe, Stomp.Headers.Subscribe.SUBSCRIPTION_TYPE);
+        if (stated != null) {
+            return stated.equals(RoutingType.MULTICAST.name());
+        }
+        var destination = destinationOf(subscribe);
+        var address = session.getAddress(destination);
+        return address == null ? defaultType(destination) == RoutingType.MULTICAST : isTopicOnly(address);
+    }
+
+    /** Returns the {@code reply-to} header for a stored reply address. */
+    String replyTo(String stored) {
+        return options.hasPrefixes() ? translate(stored, FROM_JMS) : stored;
+    }
+
+    /** Returns the destination of a frame, including its prefix. */
+    static SimpleString destinationOf(StompFrame frame) throws ActiveMQStompException {
+        var destination = frame.getHeader(Stomp.Headers.Send.DESTINATION);
+        if (destination == null) {
+            throw new ActiveMQStompException("A " + frame.getCommand() + " frame needs a destination header");
+        }
+        return SimpleString.of(destination);
+    }
+
+    private @Nullable String statedType(StompFrame frame, String header) throws ActiveMQStompException {
+        return frame.hasHeader(header)
+                ? frame.getHeader(header)
+                : Objects.toString(session.getRoutingTypeFromPrefix(destinationOf(frame), null), null);
+    }
+
+    private RoutingType defaultType(SimpleString address) {
+        return server.getAddressSettingsRepository()
+                .getMatch(address.toString())
+                .getDefaultAddressRoutingType();
+    }
+
+    private static boolean isTopicOnly(@Nullable AddressInfo address) {
+        return address != null
+                && address.getRoutingTypes().contains(RoutingType.MULTICAST)
+                && !address.getRoutingTypes().contains(RoutingType.ANYCAST);
+    }
+
+    private static String translate(String address, Map<String, String> prefixes) {
+        for (var prefix : prefixes.entrySet()) {
+            if (address.startsWith(prefix.getKey())) {
+                return prefix.getValue() + address.substring(prefix.getKey().length());
+            }
+        }
+        return address;
+    }
+}

@@ -1,0 +1,13 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.protocol.stomp;
+
+import java.util.function.Predicate;
+
+/**
+ * The settings for the STOMP clients of one acceptor.
+ *
+ * @param frameBytesMax the maximum size of a frame
+ * @param hasPrefixes whether {@code /queue/} and {@code /topic/} are enabled
+ * @param storesAsSent tests whether messages to an address are durable only if the producer requests it
+ */
+record StompOptions(long frameBytesMax, boolean hasPrefixes, Predicate<String> storesAsSent) {}

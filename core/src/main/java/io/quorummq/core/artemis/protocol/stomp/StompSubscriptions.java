@@ -1,0 +1,212 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.protocol.stomp;
+
+import io.quorummq.core.OneLine;
+import io.quorummq.core.artemis.extension.PrivateField;
+import java.lang.invoke.VarHandle;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import org.apache.activemq.artemis.api.core.AutoCreateResult;
+import org.apache.activemq.artemis.api.core.QueueConfiguration;
+import org.apache.activemq.artemis.api.core.RoutingType;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.protocol.stomp.ActiveMQStompException;
+import org.apache.activemq.artemis.core.protocol.stomp.Stomp.Headers.Subscribe;
+import org.apache.activemq.artemis.core.protocol.stomp.StompConnection;
+import org.apache.activemq.artemis.core.protocol.stomp.StompFrame;
+import org.apache.activemq.artemis.core.protocol.stomp.StompPostReceiptFunction;
+import org.apache.activemq.artemis.core.protocol.stomp.StompSession;
+import org.apache.activemq.artemis.core.protocol.stomp.StompSubscription;
+import org.apache.activemq.artemis.core.protocol.stomp.VersionedStompFrameHandler;
+import org.apache.activemq.artemis.core.server.QueueQueryResult;
+import org.apache.activemq.artemis.core.server.ServerSession;
+import org.apache.activemq.artemis.reader.MessageUtil;
+import org.apache.activemq.artemis.utils.CompositeAddress;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Handles SUBSCRIBE and UNSUBSCRIBE frames. The queue of a topic subscription is created here: Artemis would give it the default
+ * routing type, with which it may never get a message, and would consume from a queue that has the topic's name.
+ */
+final class StompSubscriptions {
+    private static final VarHandle SUBSCRIPTIONS = PrivateField.of(StompSession.class, "subscriptions", Map.class);
+    private static final List<String> DURABLE_NAME_HEADERS = List.of(
+            Subscribe.DURABLE_SUBSCRIPTION_NAME,
+            "durable-subscriber-name",
+            Subscribe.ACTIVEMQ_DURABLE_SUBSCRIPTION_NAME);
+    private static final int NAME_CHARACTERS_MAX = 200;
+
+    private final StompConnection connection;
+    private final VersionedStompFrameHandler artemis;
+    private final Map<Long, StompSubscription> subscriptions;
+    private final ServerSession session;
+    private final StompDestinations destinations;
+    private final Acknowledgements acknowledgements;
+
+    StompSubscriptions(
+            StompConnection connection,
+            VersionedStompFrameHandler artemis,
+            StompSession session,
+            StompDestinations destinations,
+            Acknowledgements acknowledgements) {
+        this.connection = connection;
+        this.artemis = artemis;
+        this.subscriptions = of(session);
+        this.session = session.getCoreSession();
+        this.destinations = destinations;
+        this.acknowledgements = acknowledgements;
+    }
+
+    /** Returns the subscriptions of a session, keyed by consumer ID. */
+    @SuppressWarnings("unchecked") // The cast matches Artemis' declaration.
+    static Map<Long, StompSubscription> of(StompSession session) {
+        return (Map<Long, StompSubscription>) SUBSCRIPTIONS.get(session);
+    }
+
+    /** Handles a SUBSCRIBE frame and returns the function that starts delivery. */
+    StompPostReceiptFunction subscribe(StompFrame request) throws Exception {
+        var headers = request.getHeadersMap();
+        var destination = StompDestinations.destinationOf(request);
+        var address = session.removePrefix(destination);
+        var id = headers.computeIfAbsent(Subscribe.ID, missing -> "subscription/" + address);
+        if (headers.getOrDefault(Subscribe.ACK_MODE, Subscribe.AckModeValues.AUTO)
+                .equals(Subscribe.AckModeValues.AUTO)) {
+            // Only acknowledgements refill the window, so delivery would stop permanently.
+            headers.remove(Subscribe.CONSUMER_WINDOW_SIZE);
+            headers.remove(Subscribe.ACTIVEMQ_PREFETCH_SIZE);
+        }
+        var isTopic = destinations.isTopic(request);
+        if (isTopic) {
+            headers.put(Subscribe.SUBSCRIPTION_TYPE, RoutingType.MULTICAST.name());
+        }
+        var start = isTopic && !CompositeAddress.isFullyQualified(address)
+                ? subscribeToTopic(request, id, address)
+                : artemis.onSubscribe(request);
+        var prefix = session.getPrefix(destination);
+        if (prefix != null) {
+            MessageFrames.setPrefix(session.locateConsumer(find(id).getKey()), prefix.toString());
+        }
+        return start;
+    }
+
+    private StompPostReceiptFunction subscribeToTopic(StompFrame request, String id, SimpleString topic)
+            throws Exception {
+        var durableName = durableName(request);
+        if (durableName != null && connection.getClientID() == null) {
+            throw error("A durable subscription needs a client-id header in the CONNECT frame");
+        }
+        if (session.checkAutoCreate(QueueConfiguration.of(topic).setRoutingType(RoutingType.MULTICAST))
+                == AutoCreateResult.NOT_FOUND) {
+            throw error("Topic " + topic + " does not exist");
+        }
+        var existing = durableName == null ? null : durableQueue(durableName);
+        if (existing != null && !existing.getAddress().equals(topic)) {
+            throw error("Durable subscription " + durableName + " belongs to another topic. Unsubscribe it first");
+        }
+        var queue = existing == null ? createQueue(request, topic, durableName) : existing.getName();
+        request.getHeadersMap()
+                .put(
+                        Subscribe.DESTINATION,
+                        CompositeAddress.toFullyQualified(topic, queue).toString());
+        StompPostReceiptFunction start;
+        try {
+            start = artemis.onSubscribe(request);
+        } catch (Exception e) {
+            if (existing == null) {
+                session.deleteQueue(queue, false);
+            }
+            throw e;
+        }
+        // From this entry, Artemis learns which queue to delete when a non-durable subscription ends.
+        var entry = find(id);
+        var created = entry.getValue();
+        subscriptions.put(
+                entry.getKey(),
+                new StompSubscription(
+                        id, created.getAck(), queue, true, created.isNoLocal(), created.getConsumerWindowSize()));
+        if (existing != null && existing.getRoutingType() == RoutingType.ANYCAST) {
+            repair(queue);
+        }
+        return start;
+    }
+
+    private SimpleString createQueue(StompFrame request, SimpleString topic, @Nullable String durableName)
+            throws Exception {
+        var queue = durableName == null
+                ? QueueConfiguration.of(UUID.randomUUID().toString())
+                        .setDurable(false)
+                        .setTemporary(true)
+                : QueueConfiguration.of(queueName(durableName));
+        return session.createQueue(queue.setAddress(topic)
+                        .setRoutingType(RoutingType.MULTICAST)
+                        .setFilterString(SimpleString.of(filter(request))))
+                .getName();
+    }
+
+    private @Nullable String filter(StompFrame request) {
+        var selector = request.getHeader(Subscribe.SELECTOR);
+        var headers = request.getHeadersMap();
+        if (!Boolean.parseBoolean(headers.getOrDefault(Subscribe.NO_LOCAL, headers.get(Subscribe.ACTIVEMQ_NO_LOCAL)))) {
+            return selector;
+        }
+        var ofOthers = "(%1$s IS NULL OR %1$s <> '%2$s')"
+                .formatted(MessageUtil.CONNECTION_ID_PROPERTY_NAME, connection.getID());
+        return selector == null ? ofOthers : "(" + selector + ") AND " + ofOthers;
+    }
+
+    /** Corrects the routing type of a durable subscription, which may be wrong in existing data. */
+    private void repair(SimpleString name) throws Exception {
+        var server = connection.getManager().getServer();
+        server.updateQueue(QueueConfiguration.of(server.locateQueue(name).getQueueConfiguration())
+                .setRoutingType(RoutingType.MULTICAST));
+    }
+
+    /** Handles an UNSUBSCRIBE frame and returns an ERROR frame, or null on success. */
+    @Nullable
+    StompFrame unsubscribe(StompFrame request) throws Exception {
+        var durableName = connection.getClientID() == null ? null : durableName(request);
+        var durable = durableName == null ? null : durableQueue(durableName);
+        var error = artemis.onUnsubscribe(request);
+        acknowledgements.forgetUnsubscribed();
+        // Artemis does not find the queue of a tenant, whose name has a prefix.
+        if (error == null
+                && durable != null
+                && session.executeQueueQuery(durable.getName()).isExists()) {
+            session.deleteQueue(durable.getName());
+        }
+        return error;
+    }
+
+    /** Returns the queue of a durable subscription, or null if the subscription does not exist. */
+    private @Nullable QueueQueryResult durableQueue(String durableName) throws Exception {
+        var found = session.executeQueueQuery(queueName(durableName));
+        if (found.isExists() && found.getName().equals(found.getAddress())) {
+            throw error(found.getName() + " is a queue, not a durable subscription");
+        }
+        return found.isExists() ? found : null;
+    }
+
+    private SimpleString queueName(String durableName) {
+        return SimpleString.of(connection.getClientID() + "." + durableName);
+    }
+
+    private static @Nullable String durableName(StompFrame request) {
+        return DURABLE_NAME_HEADERS.stream()
+                .filter(request::hasHeader)
+                .findFirst()
+                .map(request::getHeader)
+                .orElse(null);
+    }
+
+    private Map.Entry<Long, StompSubscription> find(String id) {
+        return subscriptions.entrySet().stream()
+                .filter(entry -> entry.getValue().getID().equals(id))
+                .findAny()
+                .orElseThrow();
+    }
+
+    private ActiveMQStompException error(String message) {
+        return new ActiveMQStompException(connection, OneLine.of(message, NAME_CHARACTERS_MAX));
+    }
+}

@@ -1,0 +1,134 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.queue.catalog;
+
+import io.quorummq.core.FeatureLevel;
+import io.quorummq.core.artemis.extension.EnginePart;
+import io.quorummq.core.artemis.extension.KeyValueRecords;
+import io.quorummq.core.artemis.extension.QueueAddress;
+import io.quorummq.core.artemis.queue.GateQueues;
+import io.quorummq.core.message.QueueName;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.activemq.artemis.api.core.ActiveMQException;
+import org.apache.activemq.artemis.api.core.ActiveMQInternalErrorException;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.security.SecurityAuth;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.Queue;
+import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerQueuePlugin;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides which queues may be deleted, cleared and changed by their name in another letter case. A queue loses this for good once it
+ * has coexisted with one whose name differs only in case: otherwise, repeating a request for the other queue after its deletion would
+ * hit this one. The mark is durable before that deletion begins, so it survives every failover that the deletion survives.
+ */
+public final class CaseConflicts implements EnginePart, ActiveMQServerQueuePlugin {
+    private static final Logger LOG = LoggerFactory.getLogger(CaseConflicts.class);
+
+    private final ActiveMQServer server;
+    private final GateQueues queues;
+    private final FeatureLevel level;
+    private final QueueLookup lookup;
+    /** One for each marked queue, by its id. */
+    private final KeyValueRecords marks;
+    /** The ids of the queues that were marked before the feature level allowed storing the mark. */
+    private final Set<String> unstoredMarks = ConcurrentHashMap.newKeySet();
+
+    public CaseConflicts(ActiveMQServer server, GateQueues queues, FeatureLevel level) {
+        this.server = server;
+        this.queues = queues;
+        this.level = level;
+        this.lookup = new QueueLookup(server, queues);
+        this.marks = new KeyValueRecords("quorummq.case-conflict", server::getStorageManager);
+    }
+
+    /** Whether another letter case may stand for the queue of exactly this name. Never while marks cannot be stored. */
+    public boolean isCaseInsensitive(QueueName name) {
+        // The bindings are read before the marks, because a deletion sets the mark first and removes the binding
+        // second.
+        return level.allows(FeatureLevel.OWNERSHIP)
+                && isOnlySpelling(name.address())
+                && lookup.exact(name)
+                        .filter(CaseConflicts::isCreatedByApi)
+                        .map(CaseConflicts::key)
+                        .filter(key ->
+                                !unstoredMarks.contains(key) && marks.find(key).isEmpty())
+                        .isPresent();
+    }
+
+    private boolean isOnlySpelling(String name) {
+        return server.getPostOffice()
+                .getAllBindings()
+                .noneMatch(binding -> differsOnlyInCase(binding.getUniqueName(), name));
+    }
+
+    private static boolean differsOnlyInCase(SimpleString one, String other) {
+        return one.toString().equalsIgnoreCase(other) && !one.toString().equals(other);
+    }
+
+    /** The others were created by a messaging client or by broker.xml. */
+    private static boolean isCreatedByApi(Queue queue) {
+        return !queue.isAutoCreated() && !queue.isConfigurationManaged() && queue.getUser() == null;
+    }
+
+    @Override
+    public void beforeDestroyQueue(
+            Queue queue,
+            SecurityAuth session,
+            boolean checkConsumerCount,
+            boolean removeConsumers,
+            boolean autoDeleteAddress)
+            throws ActiveMQException {
+        if (queue.isTemporary() || QueueAddress.nameOf(queue.getName()).isEmpty()) {
+            return;
+        }
+        var name = queue.getName().toString();
+        for (var other : queues.all()) {
+            if (differsOnlyInCase(other.getName(), name) && QueueLookup.isShared(other) && isCreatedByApi(other)) {
+                mark(other, name);
+            }
+        }
+    }
+
+    /** Synchronized, because Artemis cannot store two records of the same key at once. */
+    private synchronized void mark(Queue queue, String deleted) throws ActiveMQException {
+        if (!level.allows(FeatureLevel.OWNERSHIP)) {
+            unstoredMarks.add(key(queue));
+        } else {
+            try {
+                marks.store(key(queue), deleted);
+            } catch (Exception e) {
+                throw new ActiveMQInternalErrorException(
+                        "queue " + deleted + " was not deleted: failed to store that queue " + queue.getName()
+                                + " requires its exact name",
+                        e);
+            }
+        }
+    }
+
+    @Override
+    public void afterDestroyQueue(
+            Queue queue,
+            SimpleString address,
+            SecurityAuth session,
+            boolean checkConsumerCount,
+            boolean removeConsumers,
+            boolean autoDeleteAddress) {
+        if (!QueueLookup.isShared(queue)) {
+            return;
+        }
+        unstoredMarks.remove(key(queue));
+        try {
+            marks.delete(key(queue));
+        } catch (Exception e) {
+            LOG.warn(
+                    "Failed to remove the letter-case mark of deleted queue {}. It has no effect.", queue.getName(), e);
+        }
+    }
+
+    private static String key(Queue queue) {
+        return Long.toString(queue.getID());
+    }
+}

@@ -1,0 +1,138 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.queue.catalog;
+
+import io.quorummq.core.CmqError;
+import java.util.Optional;
+import org.apache.activemq.artemis.api.core.ActiveMQException;
+import org.apache.activemq.artemis.api.core.ActiveMQExceptionType;
+import org.apache.activemq.artemis.api.core.RoutingType;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.api.core.client.ClientSession;
+import org.apache.activemq.artemis.core.security.SecurityAuth;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.Queue;
+import org.apache.activemq.artemis.core.server.ServerSession;
+import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerAddressPlugin;
+import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerQueuePlugin;
+import org.apache.activemq.artemis.core.settings.impl.AddressSettings;
+import org.apache.activemq.artemis.protocol.amqp.broker.ActiveMQProtonRemotingConnection;
+
+/** Prevents the deletion of protected queues, regardless of protocol. */
+public final class DeletionRules implements ActiveMQServerQueuePlugin, ActiveMQServerAddressPlugin {
+    private final ActiveMQServer server;
+
+    public DeletionRules(ActiveMQServer server) {
+        this.server = server;
+    }
+
+    /**
+     * Returns whether the arguments indicate that Artemis is auto-deleting an unused, auto-created queue, which is
+     * allowed.
+     */
+    public static boolean isOfUnused(Queue queue, boolean checkConsumerCount, boolean autoDeleteAddress) {
+        return queue.isSwept() && checkConsumerCount && !autoDeleteAddress;
+    }
+
+    @Override
+    public void beforeDestroyQueue(
+            Queue queue,
+            SecurityAuth session,
+            boolean checkConsumerCount,
+            boolean removeConsumers,
+            boolean autoDeleteAddress)
+            throws ActiveMQException {
+        if (queue.isTemporary() || isOfUnused(queue, checkConsumerCount, autoDeleteAddress)) {
+            return;
+        }
+        if (endsSubscriptionsOnly(session)) {
+            requireSubscription(queue);
+        }
+        var use = useOf(queue);
+        if (use.isPresent()) {
+            throw new ActiveMQException(
+                    "queue " + queue.getName() + " cannot be deleted while it is the " + use.get() + " of broker.xml",
+                    ActiveMQExceptionType.ILLEGAL_STATE);
+        }
+    }
+
+    /** Rejects a CMQ request to delete a queue that {@code broker.xml} depends on, with error 4000/10750. */
+    public void requireUnused(Queue queue) {
+        useOf(queue).ifPresent(use -> {
+            throw CmqError.DEAD_LETTER_TARGET_IN_USE.because(
+                    "queueName", queue.getName(), "a queue that is not the " + use + " of broker.xml");
+        });
+    }
+
+    /** Rejects an attempt to delete an anycast queue as if it were a subscription with the same name. */
+    public static void requireSubscription(Queue queue) throws ActiveMQException {
+        if (queue.getRoutingType() == RoutingType.ANYCAST) {
+            throw new ActiveMQException(
+                    queue.getName() + " is a queue, not a subscription", ActiveMQExceptionType.QUEUE_DOES_NOT_EXIST);
+        }
+    }
+
+    /**
+     * Protects addresses that {@code broker.xml} depends on. Management can remove an address together with its queues,
+     * and then only this hook is called.
+     */
+    @Override
+    public void beforeRemoveAddress(SimpleString address) throws ActiveMQException {
+        var isBound = server.getPostOffice()
+                .getAllBindings()
+                .anyMatch(binding -> binding.getAddress().equals(address));
+        var use = isBound ? useOf(address) : Optional.<String>empty();
+        if (use.isPresent()) {
+            throw new ActiveMQException(
+                    "address " + address + " cannot be removed while it is the " + use.get() + " of broker.xml",
+                    ActiveMQExceptionType.ILLEGAL_STATE);
+        }
+    }
+
+    /**
+     * Returns whether the client may delete only subscriptions. JMS and AMQP have no operation for deleting a queue,
+     * but Artemis' clients treat any queue with a matching name as the subscription.
+     */
+    private boolean endsSubscriptionsOnly(SecurityAuth client) {
+        return client instanceof ServerSession session
+                && (session.getRemotingConnection() instanceof ActiveMQProtonRemotingConnection
+                        || isOfJms(server, session));
+    }
+
+    /**
+     * Returns whether the session belongs to Artemis' JMS client, which marks only the first session of its connection.
+     */
+    public static boolean isOfJms(ActiveMQServer server, ServerSession session) {
+        return server.getSessions(session.getConnectionID().toString()).stream()
+                .anyMatch(any -> any.getMetaData(ClientSession.JMS_SESSION_IDENTIFIER_PROPERTY) != null);
+    }
+
+    /**
+     * Returns the {@code broker.xml} setting that would be left without a queue if this queue were deleted. Expired
+     * messages would then be lost, or a poison message would be redelivered forever.
+     */
+    public Optional<String> useOf(Queue queue) {
+        return useOf(queue.getAddress()).filter(used -> isLast(queue));
+    }
+
+    private Optional<String> useOf(SimpleString address) {
+        return server.getAddressSettingsRepository().values().stream()
+                .flatMap(settings -> use(address, settings).stream())
+                .findFirst();
+    }
+
+    private static Optional<String> use(SimpleString address, AddressSettings settings) {
+        if (address.equals(settings.getDeadLetterAddress()) && !settings.isAutoCreateDeadLetterResources()) {
+            return Optional.of("dead-letter-address");
+        }
+        return address.equals(settings.getExpiryAddress()) && !settings.isAutoCreateExpiryResources()
+                ? Optional.of("expiry-address")
+                : Optional.empty();
+    }
+
+    private boolean isLast(Queue queue) {
+        return server.getPostOffice()
+                .getAllBindings()
+                .filter(binding -> binding.getAddress().equals(queue.getAddress()))
+                .allMatch(binding -> binding.getBindable() == queue);
+    }
+}

@@ -1,0 +1,183 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.queue.catalog;
+
+import io.quorummq.core.artemis.extension.InternalQueues;
+import io.quorummq.core.artemis.extension.QueueAddress;
+import io.quorummq.core.artemis.protocol.amqp.LinkRouting;
+import io.quorummq.core.artemis.queue.GateQueue;
+import io.quorummq.core.artemis.queue.GateQueues;
+import io.quorummq.core.message.QueueName;
+import io.quorummq.core.queue.OtherQueue;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import org.apache.activemq.artemis.api.core.ActiveMQException;
+import org.apache.activemq.artemis.api.core.ActiveMQExceptionType;
+import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.api.core.QueueConfiguration;
+import org.apache.activemq.artemis.api.core.RoutingType;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.core.postoffice.Binding;
+import org.apache.activemq.artemis.core.server.ActiveMQServer;
+import org.apache.activemq.artemis.core.server.Queue;
+import org.apache.activemq.artemis.utils.CompositeAddress;
+
+/**
+ * Resolves a name to a queue, or to whatever else uses that name in the engine. Artemis has a single namespace for all
+ * queues, including subscription queues, and a topic can share its address with a queue.
+ */
+public final class QueueLookup {
+    private final ActiveMQServer server;
+    private final GateQueues queues;
+
+    public QueueLookup(ActiveMQServer server, GateQueues queues) {
+        this.server = server;
+        this.queues = queues;
+    }
+
+    /** Returns whether this is a regular queue that all protocols can use and that is visible to CMQ callers. */
+    static boolean isShared(Queue queue) {
+        return queue instanceof GateQueue gate
+                && isQueueOfItsAddress(queue)
+                && queue.isDurable()
+                && !queue.isTemporary()
+                && !queue.isInternalQueue()
+                && !queue.isNonDestructive()
+                && QueueAddress.nameOf(queue.getName())
+                        .filter(name ->
+                                name.tenant().equals(gate.rules().tenant().name()))
+                        .isPresent();
+    }
+
+    /** Returns whether messages sent to the queue's name are routed to this queue. */
+    private static boolean isQueueOfItsAddress(Queue queue) {
+        return queue.getRoutingType() == RoutingType.ANYCAST && queue.getName().equals(queue.getAddress());
+    }
+
+    /** Returns the queue with exactly this name. */
+    public Optional<GateQueue> exact(QueueName name) {
+        return bearer(QueueAddress.of(name)).filter(QueueLookup::isShared).map(GateQueue.class::cast);
+    }
+
+    /** Returns the queue with exactly this name, or else the oldest queue whose name differs only in case. */
+    public Optional<GateQueue> forgiving(QueueName name) {
+        var address = QueueAddress.of(name).toString();
+        return exact(name)
+                .or(() -> queues.all().stream()
+                        .filter(queue -> queue.getName().toString().equalsIgnoreCase(address))
+                        .filter(QueueLookup::isShared)
+                        .min(Comparator.comparingLong(GateQueue::getID)));
+    }
+
+    /** Returns a short description of the object that has exactly this name but is not a CMQ queue, if there is one. */
+    public Optional<String> inTheWay(QueueName name) {
+        var binding = server.getPostOffice().getBinding(QueueAddress.of(name));
+        if (binding == null) {
+            return Optional.empty();
+        }
+        if (!(binding.getBindable() instanceof Queue queue)) {
+            return Optional.of("a divert of address " + binding.getAddress());
+        }
+        return isShared(queue) ? Optional.empty() : Optional.of(kind(queue));
+    }
+
+    /** Returns the durable queues that are not visible to CMQ callers, excluding the broker's internal queues. */
+    public List<OtherQueue> others() {
+        return server.getPostOffice()
+                .getAllBindings()
+                .map(binding -> binding.getBindable())
+                .filter(Queue.class::isInstance)
+                .map(Queue.class::cast)
+                .filter(queue -> queue.isDurable() && !queue.isTemporary() && !queue.isInternalQueue())
+                .filter(queue ->
+                        !isShared(queue) && InternalQueues.of(queue.getName()).isEmpty())
+                .map(queue -> new OtherQueue(
+                        queue.getName().toString(), queue.getAddress().toString(), queue.getMessageCount()))
+                .toList();
+    }
+
+    private static String kind(Queue queue) {
+        if (queue.getRoutingType() == RoutingType.MULTICAST) {
+            return "a subscription of topic " + queue.getAddress();
+        }
+        if (queue.isTemporary()) {
+            return "a temporary queue";
+        }
+        if (queue.isInternalQueue()) {
+            return "an internal queue of the broker";
+        }
+        if (!queue.getName().equals(queue.getAddress())) {
+            return "a queue of address " + queue.getAddress();
+        }
+        if (queue.isNonDestructive()) {
+            return "a non-destructive queue, which CMQ does not support";
+        }
+        return queue instanceof GateQueue ? "a non-durable queue" : "a last-value queue, which CMQ does not support";
+    }
+
+    /**
+     * Returns the queue whose send rules apply to a message. This is the queue named after the address, unless the
+     * message is for the topic with that name.
+     *
+     * @throws ActiveMQException if the message is for a queue that cannot be created because its name is already in
+     *     use
+     */
+    public Optional<GateQueue> targetOf(Message message, SimpleString address) throws ActiveMQException {
+        var bearer = bearer(address);
+        if (bearer.isEmpty()) {
+            return Optional.empty();
+        }
+        var queue = bearer.get();
+        var type = LinkRouting.of(message);
+        if (queue.getAddress().equals(CompositeAddress.extractAddressName(address))) {
+            return bearer.filter(found -> type == null || type == found.getRoutingType())
+                    .filter(GateQueue.class::isInstance)
+                    .map(GateQueue.class::cast);
+        }
+        if (type != RoutingType.MULTICAST && bindings(address).isEmpty()) {
+            throw nameTaken(address, queue);
+        }
+        return Optional.empty();
+    }
+
+    /**
+     * Rejects the auto-creation of a queue whose name belongs to a subscription. A JMS client treats "already exists"
+     * as success and would consume from the subscription instead.
+     */
+    public void refuseSubscriptionInPlaceOf(QueueConfiguration wanted) throws ActiveMQException {
+        if (wanted.getRoutingType() != RoutingType.ANYCAST || !wanted.isAutoCreated()) {
+            return;
+        }
+        var bearer = bearer(wanted.getName()).filter(queue -> queue.getRoutingType() == RoutingType.MULTICAST);
+        if (bearer.isPresent()) {
+            throw nameTaken(wanted.getName(), bearer.get());
+        }
+    }
+
+    /** Returns the queues and other bindings that messages sent to this address are routed to. */
+    public Collection<Binding> bindings(SimpleString address) throws ActiveMQException {
+        try {
+            var bindings = server.getPostOffice().lookupBindingsForAddress(address);
+            return bindings == null ? List.of() : bindings.getBindings();
+        } catch (ActiveMQException e) {
+            throw e;
+        } catch (Exception e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private static ActiveMQException nameTaken(SimpleString name, Queue other) {
+        return new ActiveMQException(
+                "cannot create queue " + name + " because the name is already used by " + kind(other)
+                        + "; its messages are available at " + other.getAddress() + "::" + name,
+                ActiveMQExceptionType.INVALID_QUEUE_CONFIGURATION);
+    }
+
+    private Optional<Queue> bearer(SimpleString name) {
+        return Optional.ofNullable(server.getPostOffice().getBinding(name))
+                .map(binding -> binding.getBindable())
+                .filter(Queue.class::isInstance)
+                .map(Queue.class::cast);
+    }
+}

@@ -1,0 +1,88 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.queue.gate;
+
+import io.quorummq.core.artemis.feature.delay.DelayEngine;
+import io.quorummq.core.artemis.feature.delay.Later;
+import io.quorummq.core.visibility.VisibilityTable;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.LongStream;
+import org.apache.activemq.artemis.core.server.MessageReference;
+import org.apache.activemq.artemis.core.server.Queue;
+
+/**
+ * The messages of one queue that are not in any of its lists, because they are hidden by its gate or are delayed in a
+ * bucket.
+ */
+public final class HiddenMessages implements Later {
+    /** The maximum number of delayed messages listed for an administrator. */
+    private static final int LISTED_MAX = 1000;
+
+    private final Queue queue;
+    private final VisibilityTable<MessageReference> table;
+    private final DelayEngine delays;
+    private final AtomicBoolean isAsked = new AtomicBoolean();
+
+    public HiddenMessages(Queue queue, VisibilityTable<MessageReference> table, DelayEngine delays) {
+        this.queue = queue;
+        this.table = table;
+        this.delays = delays;
+    }
+
+    /** Returns the number of hidden messages, excluding those that are already counted on the queue's pages. */
+    public long count() {
+        return table.unpaged() + delays.count(queue.getID());
+    }
+
+    /** Returns the number of delayed messages, which excludes leased ones. */
+    public long delayed() {
+        return table.delayed() + delays.count(queue.getID());
+    }
+
+    /** Returns approximately when the next delayed message becomes visible. */
+    public OptionalLong nextDelayed() {
+        return LongStream.concat(table.nextDelayed().stream(), delays.firstDue(queue.getID()).stream())
+                .min();
+    }
+
+    /** Returns the first delayed messages. This reads buckets. */
+    public List<MessageReference> firstDelayed() {
+        var messages = new ArrayList<>(table.firstDelayed(LISTED_MAX));
+        messages.addAll(delays.list(queue, LISTED_MAX - messages.size()).join());
+        return messages;
+    }
+
+    /**
+     * Schedules a move to buckets if a message loaded from the journal or a page is due much later. Such messages were
+     * stored by a version without buckets.
+     */
+    public void loaded(MessageReference ref) {
+        if (ref.getScheduledDeliveryTime() > delays.nearUntil()
+                && ref.isDurable()
+                && isAsked.compareAndSet(false, true)) {
+            delays.evacuate(queue, this);
+        }
+    }
+
+    @Override
+    public List<MessageReference> take(int most) {
+        // Reset the flag before taking messages, so that any message added later triggers another move.
+        isAsked.set(false);
+        return table.takeLater(delays.nearUntil(), MessageReference::isDurable, most);
+    }
+
+    @Override
+    public void keep(MessageReference ref) {
+        var due = ref.getScheduledDeliveryTime();
+        table.hide(ref, ref.getMessageID(), ref.isPaged(), Gate.bytes(ref), due, 0);
+    }
+
+    /** Deletes the message with the given current or original id if it is in a bucket. */
+    public boolean deleteInBucket(long id) throws Exception {
+        return delays.delete(queue, (message, firstId) -> firstId == id || message.getMessageID() == id, 1)
+                        .get()
+                > 0;
+    }
+}

@@ -1,0 +1,36 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.queue.send;
+
+import io.quorummq.core.artemis.extension.PrivateField;
+import java.lang.invoke.VarHandle;
+import org.apache.activemq.artemis.api.core.ActiveMQException;
+import org.apache.activemq.artemis.core.server.ServerSession;
+import org.apache.activemq.artemis.core.server.impl.ServerSessionImpl;
+import org.apache.activemq.artemis.core.transaction.Transaction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Helper methods for the transaction that Artemis passes along with a send. In a session that is not transacted, that
+ * transaction holds only the acknowledgements of the session's consumers, and the send is not part of it.
+ */
+public final class SendTransaction {
+    private static final VarHandle AUTO_COMMIT_SENDS =
+            PrivateField.of(ServerSessionImpl.class, "autoCommitSends", boolean.class);
+
+    private SendTransaction() {}
+
+    /** Returns whether the send is part of the transaction. */
+    static boolean includesSend(ServerSession session, @Nullable Transaction tx) {
+        return tx != null && !(session instanceof ServerSessionImpl known && (boolean) AUTO_COMMIT_SENDS.get(known));
+    }
+
+    /**
+     * Makes the commit report a rejected send, because Core clients do not wait for the response to a send in a
+     * transaction.
+     */
+    public static void fail(ServerSession session, @Nullable Transaction tx, ActiveMQException rejection) {
+        if (tx != null && includesSend(session, tx)) {
+            tx.markAsRollbackOnly(rejection);
+        }
+    }
+}

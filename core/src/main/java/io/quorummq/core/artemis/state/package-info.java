@@ -1,6 +1,0 @@
-/* SPDX-License-Identifier: Apache-2.0 */
-/** Limits on the state that Artemis keeps for clients and never limits itself. */
-@NullMarked
-package io.quorummq.core.artemis.state;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,6 +1,0 @@
-/* SPDX-License-Identifier: Apache-2.0 */
-/** Corrects and completes Artemis' handling of STOMP frames. */
-@NullMarked
-package io.quorummq.core.artemis.stomp;
-
-import org.jspecify.annotations.NullMarked;

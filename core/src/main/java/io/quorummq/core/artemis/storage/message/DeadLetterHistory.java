@@ -1,0 +1,102 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.storage.message;
+
+import io.quorummq.core.OneLine;
+import io.quorummq.core.message.DeadLetter;
+import io.quorummq.core.message.DeadLetterEvent;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.api.core.SimpleString;
+import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessage;
+import org.apache.activemq.artemis.protocol.amqp.converter.AMQPMessageSupport;
+
+/**
+ * Records on a message each time that it was dead-lettered. The history has one line per event, with the time,
+ * attempts, queue and reason separated by tabs.
+ */
+public final class DeadLetterHistory {
+    private static final SimpleString PROPERTY = SimpleString.of("_AMQ_DEAD_LETTER_HISTORY");
+    private static final int EVENTS_MAX = 10;
+    private static final int TEXT_LENGTH_MAX = 200;
+    private static final Pattern LINE = Pattern.compile("([0-9]{1,18})\t([0-9]{1,9})\t([^\t]{0,201})\t(.{0,201})");
+
+    /** The properties that mark a message as a dead letter. */
+    private static final List<SimpleString> MARKS = List.of(
+            Message.HDR_ORIGINAL_QUEUE,
+            Message.HDR_ORIGINAL_ADDRESS,
+            Message.HDR_ORIG_MESSAGE_ID,
+            Message.HDR_ORIG_ROUTING_TYPE,
+            Message.HDR_ACTUAL_EXPIRY_TIME,
+            MessageMapper.DEAD_LETTER_REASON);
+
+    private DeadLetterHistory() {}
+
+    /**
+     * Returns the events, oldest first. Messages that Artemis itself or the first release dead-lettered have the marker
+     * properties but no history line, so their event is derived from the properties.
+     */
+    public static List<DeadLetterEvent> of(Message message) {
+        var events = Objects.toString(message.getBrokerProperty(PROPERTY), "")
+                .lines()
+                .limit(EVENTS_MAX)
+                .map(LINE::matcher)
+                .filter(Matcher::matches)
+                .map(line -> new DeadLetterEvent(
+                        Long.parseLong(line.group(1)),
+                        new DeadLetter(line.group(3), line.group(4)),
+                        Integer.parseInt(line.group(2))))
+                .collect(Collectors.toCollection(ArrayList::new));
+        if (events.isEmpty() || message.getBrokerProperty(MessageMapper.DEAD_LETTER_REASON) == null) {
+            MessageMapper.deadLetter(message)
+                    .ifPresent(cause -> events.add(new DeadLetterEvent(since(message), cause, 0)));
+        }
+        return events;
+    }
+
+    /** Returns when the message was dead-lettered, in milliseconds. */
+    public static long since(Message letter) {
+        return letter.getBrokerProperty(Message.HDR_ACTUAL_EXPIRY_TIME) instanceof Long expired
+                ? expired
+                : MessageMapper.enqueuedMillis(letter);
+    }
+
+    /**
+     * Writes the original's history, plus one more event, to the copy. The copy of a large AMQP message does not
+     * inherit the history.
+     */
+    public static void add(Message original, Message copy, DeadLetterEvent event) {
+        write(copy, Stream.concat(of(original).stream(), Stream.of(event)).toList());
+    }
+
+    /** Removes the dead-letter markers from a copy while keeping its history. */
+    public static void revive(Message original, Message copy) {
+        var events = of(original);
+        if (events.isEmpty()) {
+            return;
+        }
+        write(copy, events);
+        for (var mark : MARKS) {
+            if (copy instanceof AMQPMessage amqp) {
+                amqp.removeAnnotation(SimpleString.of(AMQPMessageSupport.toAnnotationName(mark.toString())));
+                amqp.getExtraProperties().removeProperty(mark);
+            } else {
+                copy.removeProperty(mark);
+            }
+        }
+    }
+
+    private static void write(Message message, List<DeadLetterEvent> events) {
+        var lines = events.stream()
+                .skip(Math.max(0, events.size() - EVENTS_MAX))
+                .map(event -> event.time() + "\t" + event.attempts() + "\t"
+                        + OneLine.of(event.cause().sourceQueue(), TEXT_LENGTH_MAX) + "\t"
+                        + OneLine.of(event.cause().reason(), TEXT_LENGTH_MAX));
+        message.setBrokerProperty(PROPERTY, SimpleString.of(lines.collect(Collectors.joining("\n"))));
+    }
+}

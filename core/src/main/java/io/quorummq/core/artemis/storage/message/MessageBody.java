@@ -1,0 +1,182 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.storage.message;
+
+import io.quorummq.core.artemis.protocol.convert.BodySections;
+import io.quorummq.core.artemis.protocol.convert.JsonText;
+import io.quorummq.core.artemis.protocol.decode.CoreEncoding;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import org.apache.activemq.artemis.api.core.ActiveMQBuffer;
+import org.apache.activemq.artemis.api.core.ICoreMessage;
+import org.apache.activemq.artemis.api.core.Message;
+import org.apache.activemq.artemis.protocol.amqp.broker.AMQPMessage;
+import org.apache.activemq.artemis.reader.MapMessageUtil;
+import org.apache.activemq.artemis.reader.StreamMessageUtil;
+import org.apache.qpid.proton.amqp.Binary;
+import org.apache.qpid.proton.amqp.Decimal128;
+import org.apache.qpid.proton.amqp.Decimal32;
+import org.apache.qpid.proton.amqp.Decimal64;
+import org.apache.qpid.proton.amqp.DescribedType;
+import org.apache.qpid.proton.amqp.messaging.AmqpSequence;
+import org.apache.qpid.proton.amqp.messaging.AmqpValue;
+import org.apache.qpid.proton.amqp.messaging.Data;
+import org.apache.qpid.proton.amqp.messaging.Section;
+import org.apache.qpid.proton.codec.ReadableBuffer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The body of a message of any protocol, as the text that the CMQ API returns. Text is unchanged, bytes become text if
+ * they are valid UTF-8 and Base64 otherwise, and maps, streams and lists become JSON. Every message yields a body,
+ * however unusual its content.
+ */
+public record MessageBody(String text, boolean isBase64) {
+    private static final Logger LOG = LoggerFactory.getLogger(MessageBody.class);
+    private static final MessageBody EMPTY = new MessageBody("", false);
+
+    public static MessageBody of(Message message) {
+        try {
+            return message instanceof AMQPMessage amqp ? ofSections(BodySections.of(amqp)) : ofCore(message.toCore());
+        } catch (RuntimeException e) {
+            LOG.debug("The body of message {} cannot be decoded and is returned as Base64", message.getMessageID(), e);
+            return encoded(message);
+        }
+    }
+
+    // --- AMQP --------------------------------------------------------------------------------------------------------
+
+    private static MessageBody ofSections(List<Section> sections) {
+        if (sections.isEmpty()) {
+            return EMPTY;
+        }
+        if (sections.get(0) instanceof AmqpValue value) {
+            return ofValue(value.getValue());
+        }
+        var bytes = new ArrayList<Binary>();
+        var items = new ArrayList<Object>();
+        for (var section : sections) {
+            if (section instanceof Data data && data.getValue() != null) {
+                bytes.add(data.getValue());
+            } else if (section instanceof AmqpSequence sequence && sequence.getValue() != null) {
+                List<?> values = sequence.getValue();
+                items.addAll(values);
+            }
+        }
+        return sections.get(0) instanceof AmqpSequence ? new MessageBody(JsonText.of(items), false) : ofBytes(bytes);
+    }
+
+    private static MessageBody ofValue(@Nullable Object value) {
+        if (value == null) {
+            return EMPTY;
+        }
+        if (value instanceof Binary binary) {
+            return ofBytes(List.of(binary));
+        }
+        return new MessageBody(isPlain(value) ? value.toString() : JsonText.of(value), false);
+    }
+
+    /**
+     * Returns whether the value's string form represents its content. That is not the case for proton-j's decimals, for
+     * example.
+     */
+    private static boolean isPlain(Object value) {
+        return !(value instanceof Map
+                || value instanceof List
+                || value instanceof DescribedType
+                || value instanceof Decimal32
+                || value instanceof Decimal64
+                || value instanceof Decimal128
+                || value.getClass().isArray());
+    }
+
+    private static MessageBody ofBytes(List<Binary> parts) {
+        var joined =
+                ByteBuffer.allocate(parts.stream().mapToInt(Binary::getLength).sum());
+        for (var part : parts) {
+            joined.put(part.getArray(), part.getArrayOffset(), part.getLength());
+        }
+        return ofBytes(joined.array());
+    }
+
+    // --- core --------------------------------------------------------------------------------------------------------
+
+    private static MessageBody ofCore(ICoreMessage message) {
+        // The buffer is decompressed if the client compressed the body.
+        var buffer = message.getDataBuffer();
+        if (message.getType() != Message.OBJECT_TYPE) {
+            CoreEncoding.checkBody(message.getType(), buffer);
+        }
+        return switch (message.getType()) {
+            case Message.TEXT_TYPE -> ofCoreText(buffer);
+            case Message.MAP_TYPE ->
+                new MessageBody(JsonText.of(MapMessageUtil.readBodyMap(buffer).getMap()), false);
+            case Message.STREAM_TYPE -> new MessageBody(JsonText.of(items(buffer)), false);
+            case Message.OBJECT_TYPE -> ofCoreObject(buffer);
+            default -> ofBytes(remaining(buffer));
+        };
+    }
+
+    private static MessageBody ofCoreText(ActiveMQBuffer buffer) {
+        var text = buffer.readable() ? buffer.readNullableSimpleString() : null;
+        return text == null ? EMPTY : new MessageBody(text.toString(), false);
+    }
+
+    private static MessageBody ofCoreObject(ActiveMQBuffer buffer) {
+        if (buffer.readableBytes() < Integer.BYTES) {
+            return EMPTY;
+        }
+        var serialized = new byte[Math.min(buffer.readInt(), buffer.readableBytes())];
+        buffer.readBytes(serialized);
+        return ofBytes(serialized);
+    }
+
+    private static List<Object> items(ActiveMQBuffer buffer) {
+        var items = new ArrayList<Object>();
+        while (buffer.readable()) {
+            items.add(StreamMessageUtil.streamReadObject(buffer));
+        }
+        return items;
+    }
+
+    private static byte[] remaining(ActiveMQBuffer buffer) {
+        var bytes = new byte[buffer.readableBytes()];
+        buffer.readBytes(bytes);
+        return bytes;
+    }
+
+    // --- bytes -------------------------------------------------------------------------------------------------------
+
+    /** Decodes the bytes as UTF-8 text, or returns them as Base64 if they are not valid UTF-8. */
+    private static MessageBody ofBytes(byte[] bytes) {
+        try {
+            var text = StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes));
+            return new MessageBody(text.toString(), false);
+        } catch (CharacterCodingException notText) {
+            return base64(bytes);
+        }
+    }
+
+    /** Returns the raw encoding as Base64. This is the fallback for a body that does not match its declared type. */
+    private static MessageBody encoded(Message message) {
+        if (message instanceof AMQPMessage amqp) {
+            return base64(BodySections.read(amqp, MessageBody::remaining));
+        }
+        return base64(remaining(message.toCore().getReadOnlyBodyBuffer()));
+    }
+
+    private static byte[] remaining(ReadableBuffer buffer) {
+        var bytes = new byte[buffer.remaining()];
+        buffer.get(bytes);
+        return bytes;
+    }
+
+    private static MessageBody base64(byte[] bytes) {
+        return new MessageBody(Base64.getEncoder().encodeToString(bytes), true);
+    }
+}

@@ -1,0 +1,147 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.storage.paging;
+
+import io.quorummq.core.artemis.extension.PrivateField;
+import java.lang.invoke.VarHandle;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Queue;
+import org.apache.activemq.artemis.core.paging.PagedMessage;
+import org.apache.activemq.artemis.core.paging.cursor.PageIterator;
+import org.apache.activemq.artemis.core.paging.cursor.PageSubscription;
+import org.apache.activemq.artemis.core.paging.cursor.PagedReference;
+import org.apache.activemq.artemis.core.paging.cursor.impl.PageSubscriptionImpl;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads a queue's pages in the order in which each producer sent its messages.
+ *
+ * <p>It stops at a message that {@link PagedSends} holds. It also corrects a race in Artemis' iterator, which skips the messages of
+ * open transactions and returns to them after their commit: a message that it is reading during that commit would overtake them.
+ */
+public final class SendOrderIterator implements PageIterator {
+    private static final Class<?> CURSOR = Arrays.stream(PageSubscriptionImpl.class.getDeclaredClasses())
+            .filter(PageIterator.class::isAssignableFrom)
+            .findFirst()
+            .orElseThrow();
+
+    /** The message that {@code tryNext} has found. */
+    private static final VarHandle FOUND = PrivateField.of(CURSOR, "cachedNext", PagedReference.class);
+
+    /**
+     * The skipped messages whose transactions have since been committed. The collection is a list and serves as its own
+     * lock.
+     */
+    private static final VarHandle SKIPPED = PrivateField.of(CURSOR, "redeliveries", Queue.class);
+
+    private static final Comparator<PagedReference> PAGE_ORDER = Comparator.comparing(
+            PagedReference::getPagedMessage,
+            Comparator.comparingLong(PagedMessage::getPageNumber).thenComparingInt(PagedMessage::getMessageNumber));
+
+    private final PageIterator cursor;
+    private final List<PagedReference> skipped;
+    private final PagedSends sends;
+
+    @SuppressWarnings("unchecked") // The cast matches the field's declaration in Artemis.
+    private SendOrderIterator(PageIterator cursor, PagedSends sends) {
+        this.cursor = cursor;
+        this.skipped = (List<PagedReference>) (Queue<PagedReference>) SKIPPED.get(cursor);
+        this.sends = sends;
+    }
+
+    /**
+     * Opens the iterator through which a queue reads ahead. A subscription that wraps Artemis' iterator must call this
+     * itself.
+     */
+    public static PageIterator open(PageSubscription pages) {
+        var cursor = pages.iterator();
+        return CURSOR.isInstance(cursor) && pages.getPagingStore() instanceof PagedSends.Source store
+                ? new SendOrderIterator(cursor, store.pagedSends())
+                : cursor;
+    }
+
+    @Override
+    public NextResult tryNext() {
+        synchronized (cursor) {
+            while (true) {
+                var known = found();
+                var result = cursor.tryNext();
+                var next = found();
+                if (result != NextResult.hasElements || next == null) {
+                    return result;
+                }
+                // Ask again, because Artemis notices only on the second call that a skipped message has been deleted in
+                // the meantime.
+                if (next != known) {
+                    continue;
+                }
+                if (sends.isHeld(next.getMessageID())) {
+                    return NextResult.noElements;
+                }
+                if (!moveBehindEarlierMessages(next)) {
+                    return result;
+                }
+            }
+        }
+    }
+
+    private @Nullable PagedReference found() {
+        return (PagedReference) FOUND.getVolatile(cursor);
+    }
+
+    /**
+     * Defers this message until the skipped messages that precede it have been read. Returns false if there are none.
+     */
+    private boolean moveBehindEarlierMessages(PagedReference next) {
+        synchronized (skipped) {
+            var earlier = 0;
+            for (var ref : skipped) {
+                if (PAGE_ORDER.compare(ref, next) >= 0) {
+                    break;
+                }
+                earlier++;
+            }
+            if (earlier > 0) {
+                skipped.add(earlier, next);
+                FOUND.setVolatile(cursor, (PagedReference) null);
+            }
+            return earlier > 0;
+        }
+    }
+
+    @Override
+    public boolean hasNext() {
+        return cursor.hasNext();
+    }
+
+    @Override
+    public PagedReference next() {
+        return cursor.next();
+    }
+
+    @Override
+    public void remove() {
+        cursor.remove();
+    }
+
+    @Override
+    public void redeliver(PagedReference reference) {
+        cursor.redeliver(reference);
+    }
+
+    @Override
+    public void repeat() {
+        cursor.repeat();
+    }
+
+    @Override
+    public PagedReference removeLastElement() {
+        return cursor.removeLastElement();
+    }
+
+    @Override
+    public void close() {
+        cursor.close();
+    }
+}

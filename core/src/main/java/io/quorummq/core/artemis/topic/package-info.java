@@ -1,9 +1,0 @@
-/* SPDX-License-Identifier: Apache-2.0 */
-/**
- * Implements CMQ topics on Artemis addresses. CMQ subscriptions are bindings on those addresses, alongside the JMS and
- * AMQP subscriptions.
- */
-@NullMarked
-package io.quorummq.core.artemis.topic;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,65 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.engine;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/**
+ * A TCP proxy between a client and the engine. Closing it drops both connections without a protocol-level close, as if
+ * the client had been killed.
+ */
+final class TcpProxy implements AutoCloseable {
+    private final int target;
+    private final ServerSocket entrance;
+    private final List<Socket> ends = new CopyOnWriteArrayList<>();
+
+    TcpProxy(int target) throws IOException {
+        this.target = target;
+        this.entrance = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+        start(this::accept);
+    }
+
+    int port() {
+        return entrance.getLocalPort();
+    }
+
+    private void accept() throws IOException {
+        while (true) {
+            var client = entrance.accept();
+            var engine = new Socket(InetAddress.getLoopbackAddress(), target);
+            ends.addAll(List.of(client, engine));
+            start(() -> client.getInputStream().transferTo(engine.getOutputStream()));
+            start(() -> engine.getInputStream().transferTo(client.getOutputStream()));
+        }
+    }
+
+    private static void start(Carrying carrying) {
+        var thread = new Thread(() -> {
+            try {
+                carrying.carry();
+            } catch (IOException cut) {
+                // Expected when the proxy is closed.
+            }
+        });
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    @Override
+    public void close() throws IOException {
+        entrance.close();
+        for (var end : ends) {
+            end.close();
+        }
+    }
+
+    /** A task that runs until its socket is closed. */
+    @FunctionalInterface
+    private interface Carrying {
+        void carry() throws IOException;
+    }
+}

@@ -1,0 +1,469 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.engine;
+
+import static org.awaitility.Awaitility.await;
+
+import io.quorummq.core.artemis.configuration.BrokerConfiguration;
+import io.quorummq.core.artemis.configuration.EngineSettings;
+import io.quorummq.core.artemis.extension.InternalQueues;
+import io.quorummq.core.artemis.queue.GateQueue;
+import io.quorummq.core.artemis.storage.Storage;
+import io.quorummq.core.credential.Credential;
+import io.quorummq.core.limit.Limit;
+import io.quorummq.core.memory.MemoryAlarm;
+import io.quorummq.core.message.Delivery;
+import io.quorummq.core.message.MessageId;
+import io.quorummq.core.message.NewMessage;
+import io.quorummq.core.message.QueueName;
+import io.quorummq.core.queue.Broker;
+import io.quorummq.core.queue.QueueAttributes;
+import io.quorummq.core.queue.QueueCounts;
+import io.quorummq.core.queue.QueueRecord;
+import jakarta.jms.Connection;
+import jakarta.jms.ConnectionFactory;
+import jakarta.jms.JMSException;
+import jakarta.jms.XAConnection;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import org.apache.activemq.artemis.core.server.Queue;
+import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
+import org.apache.activemq.artemis.jms.client.ActiveMQXAConnectionFactory;
+import org.apache.qpid.jms.JmsConnectionFactory;
+import org.awaitility.Awaitility;
+
+/** A real engine for tests, with files in a temporary directory and an acceptor on a free port. */
+public final class TestEngine implements AutoCloseable {
+    static final Credential CREDENTIAL = new Credential("AKIDengine", "secretKeyForTests");
+    static final QueueName ORDERS = new QueueName("orders");
+
+    static final String PAGING = "<max-size-bytes>0</max-size-bytes><page-size-bytes>1M</page-size-bytes>";
+
+    static {
+        // Other test classes share this JVM, so an uncaught exception in one of their threads must not fail this test.
+        Awaitility.doNotCatchUncaughtExceptionsByDefault();
+    }
+
+    private final Path home;
+    private final int port = FreePort.next();
+    private final String settings;
+    private final EngineSettings engineSettings;
+    private final MemoryAlarm alarm;
+    private final InstantSource clock;
+    private final Map<String, Credential> credentials =
+            new ConcurrentHashMap<>(Map.of(CREDENTIAL.secretId(), CREDENTIAL));
+    private UnaryOperator<String> edit;
+    private volatile int featureLevel = Integer.MAX_VALUE;
+    private Storage storage;
+    private EmbeddedArtemis engine;
+
+    private TestEngine(
+            Path home,
+            String settings,
+            EngineSettings engineSettings,
+            InstantSource clock,
+            UnaryOperator<String> edit) {
+        this.home = home;
+        this.edit = edit;
+        this.settings = settings;
+        this.engineSettings = engineSettings;
+        this.alarm = new MemoryAlarm(engineSettings.alarm(), engineSettings.budget(), System::nanoTime);
+        this.clock = clock;
+        this.storage = storage();
+        this.engine = start();
+    }
+
+    /** Starts an engine that keeps messages in memory. */
+    static TestEngine in(Path home) {
+        return with(home, "");
+    }
+
+    /** Starts an engine that keeps messages in memory and uses the given clock instead of the system clock. */
+    public static TestEngine by(InstantSource clock, Path home) {
+        return with(home, "", EngineSettings.DEFAULT, clock);
+    }
+
+    /** Starts an engine in which every address pages from its first message. */
+    static TestEngine paging(Path home) {
+        return with(home, PAGING);
+    }
+
+    static TestEngine with(Path home, String addressSettings) {
+        return with(home, addressSettings, EngineSettings.DEFAULT);
+    }
+
+    static TestEngine with(Path home, String addressSettings, EngineSettings engineSettings) {
+        return with(home, addressSettings, engineSettings, InstantSource.system());
+    }
+
+    /** Starts an engine that uses the given clock as the cluster clock. */
+    static TestEngine with(Path home, String addressSettings, EngineSettings engineSettings, InstantSource clock) {
+        return new TestEngine(home, addressSettings, engineSettings, clock, UnaryOperator.identity());
+    }
+
+    /** Starts an engine whose {@code broker.xml} is modified by the given function. */
+    static TestEngine edited(Path home, UnaryOperator<String> edit) {
+        return edited(home, InstantSource.system(), edit);
+    }
+
+    static TestEngine edited(Path home, InstantSource clock, UnaryOperator<String> edit) {
+        return new TestEngine(home, "", EngineSettings.DEFAULT, clock, edit);
+    }
+
+    /**
+     * Starts an engine with STOMP and MQTT enabled and with the given {@code QueuePlugin} properties, each written as
+     * {@code key=value}.
+     */
+    static TestEngine limited(Path home, String... properties) {
+        var values = Arrays.stream(properties)
+                .map(property -> property.split("=", 2))
+                .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1]));
+        return new TestEngine(
+                home,
+                "",
+                EngineSettings.of(values),
+                InstantSource.system(),
+                xml -> xml.replace("CORE,AMQP", "CORE,AMQP,STOMP,MQTT"));
+    }
+
+    /** Returns local storage, unless the build selects another storage for the tests. */
+    private static Storage storage() {
+        var other = System.getProperty("quorummq.test.storage");
+        if (other == null) {
+            return new LocalStorage();
+        }
+        try {
+            return Class.forName(other)
+                    .asSubclass(Storage.class)
+                    .getConstructor()
+                    .newInstance();
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("quorummq.test.storage is " + other, e);
+        }
+    }
+
+    private EmbeddedArtemis start() {
+        try {
+            var file = home.resolve("broker.xml");
+            Files.writeString(file, edit.apply(BROKER_XML.formatted(port, settings)));
+            var started = new EmbeddedArtemis(
+                    BrokerConfiguration.read(file, home),
+                    engineSettings,
+                    alarm,
+                    storage,
+                    id -> Optional.ofNullable(credentials.get(id)),
+                    clock,
+                    new SecureRandom(),
+                    needed -> needed <= featureLevel);
+            started.start();
+            return started;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    void restart() {
+        restart(() -> {});
+    }
+
+    /** Restarts the engine and runs the action while it is stopped. */
+    void restart(Runnable meanwhile) {
+        close();
+        meanwhile.run();
+        storage = storage();
+        engine = start();
+    }
+
+    /** Restarts the engine with a different {@code broker.xml}. */
+    void restart(UnaryOperator<String> edited) {
+        edit = edited;
+        restart();
+    }
+
+    /** Stops the engine and starts it again after the given time. */
+    void restartAfter(Instant time) {
+        close();
+        await().atMost(Duration.ofSeconds(30)).until(() -> Instant.now().isAfter(time));
+        storage = storage();
+        engine = start();
+    }
+
+    /** Sets the feature level of the cluster. It takes effect at once and survives a restart. */
+    public void featureLevel(int level) {
+        featureLevel = level;
+    }
+
+    /** Returns the credentials keyed by ID. A test may modify the map at any time. */
+    Map<String, Credential> credentials() {
+        return credentials;
+    }
+
+    Broker broker() {
+        return engine.broker();
+    }
+
+    /** Returns the memory alarm, to which only the test reports measurements. */
+    MemoryAlarm alarm() {
+        return alarm;
+    }
+
+    EmbeddedArtemis engine() {
+        return engine;
+    }
+
+    QueueRecord create(QueueAttributes attributes) {
+        var created = now(broker().create(ORDERS, attributes));
+        pageFromNowOn();
+        return created;
+    }
+
+    /**
+     * Forces paging if the engine is configured for it. Artemis keeps the first message of an address in memory, and
+     * stops paging when an address has drained.
+     */
+    private void pageFromNowOn() {
+        if (settings.equals(PAGING)) {
+            try {
+                gate().getPagingStore().startPaging();
+            } catch (Exception e) {
+                throw new IllegalStateException(e);
+            }
+        }
+    }
+
+    public QueueRecord create() {
+        return create(QueueAttributes.DEFAULT);
+    }
+
+    QueueRecord create(String queue, QueueAttributes attributes) {
+        return now(broker().create(new QueueName(queue), attributes));
+    }
+
+    QueueRecord find(String queue) {
+        return broker().find(new QueueName(queue)).orElseThrow();
+    }
+
+    QueueCounts counts(String queue) {
+        return broker().counts(find(queue));
+    }
+
+    public MessageId sendTo(String queue, String body, Duration delay) {
+        return now(broker().send(find(queue), List.of(new NewMessage(body, delay))))
+                .get(0);
+    }
+
+    List<Delivery> receiveFrom(String queue, int max, Duration wait) {
+        return now(broker().receive(find(queue), max, wait));
+    }
+
+    /** Deletes a received message, and fails if its handle is no longer valid. */
+    void delete(String queue, Delivery delivery) {
+        var refused = now(broker().deleteLeased(find(queue), List.of(delivery.handle())));
+        if (!refused.isEmpty()) {
+            throw new AssertionError("the handle of " + delivery + " was refused");
+        }
+    }
+
+    /**
+     * Receives and deletes messages until at least the given number have arrived, and returns their bodies, including
+     * the rest of the last batch.
+     */
+    List<String> take(String queue, int atLeast) {
+        var bodies = new ArrayList<String>();
+        await().atMost(Duration.ofSeconds(30)).until(() -> {
+            for (var delivery : receiveFrom(queue, 16, Duration.ofSeconds(1))) {
+                bodies.add(delivery.body());
+                delete(queue, delivery);
+            }
+            return bodies.size() >= atLeast;
+        });
+        return bodies;
+    }
+
+    /** Returns the bucket queues in which delayed messages wait. */
+    public List<Queue> buckets() {
+        var server = engine.server();
+        return server.getPostOffice()
+                .getAllBindings()
+                .filter(binding -> InternalQueues.DELAY.include(binding.getUniqueName()))
+                .map(binding -> server.locateQueue(binding.getUniqueName()))
+                .toList();
+    }
+
+    /** Copies an engine's directory to simulate the files that a crash at this moment would leave. */
+    static void copy(Path from, Path to) throws IOException {
+        List<Path> files;
+        try (var walk = Files.walk(from)) {
+            files = walk.filter(Files::isRegularFile).toList();
+        }
+        for (var file : files) {
+            var target = to.resolve(from.relativize(file).toString());
+            Files.createDirectories(target.getParent());
+            Files.copy(file, target);
+        }
+    }
+
+    /** Returns whether any address has page files. */
+    boolean hasPages() throws Exception {
+        var paging = engine.server().getPagingManager();
+        for (var address : paging.getStoreNames()) {
+            if (paging.getPageStore(address).getNumberOfPages() > 0) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns the IDs of all large messages, whose bodies are stored in separate files. */
+    Set<Long> largeBodies() throws Exception {
+        var ids = new HashSet<Long>();
+        engine.server().getStorageManager().recoverLargeMessagesOnFolder(ids);
+        return ids;
+    }
+
+    long used(Limit limit) {
+        return broker().limits().stream()
+                .filter(usage -> usage.limit() == limit)
+                .findAny()
+                .orElseThrow()
+                .used();
+    }
+
+    int port() {
+        return port;
+    }
+
+    QueueRecord orders() {
+        return broker().find(ORDERS).orElseThrow();
+    }
+
+    /** Returns the queue named orders, for inspecting state that callers cannot see. */
+    GateQueue gate() {
+        return gate(ORDERS.value());
+    }
+
+    GateQueue gate(String queue) {
+        return (GateQueue) engine.server().locateQueue(queue);
+    }
+
+    /** Compacts the journal, as Artemis does when most of its records are obsolete. */
+    void compact() throws Exception {
+        engine.server().getStorageManager().getMessageJournal().scheduleCompactAndBlock(30_000);
+    }
+
+    void send(String... bodies) {
+        pageFromNowOn();
+        for (var body : bodies) {
+            now(broker().send(orders(), List.of(new NewMessage(body, Duration.ZERO))));
+        }
+    }
+
+    List<Delivery> receive(int max) {
+        return now(broker().receive(orders(), max, Duration.ZERO));
+    }
+
+    List<Delivery> receive(int max, Duration wait) {
+        return now(broker().receive(orders(), max, wait));
+    }
+
+    static <T> T now(CompletionStage<T> stage) {
+        return stage.toCompletableFuture().orTimeout(20, TimeUnit.SECONDS).join();
+    }
+
+    Connection core() throws JMSException {
+        return started(coreFactory());
+    }
+
+    Connection core(String clientId) throws JMSException {
+        var factory = coreFactory();
+        factory.setClientID(clientId);
+        return started(factory);
+    }
+
+    private ActiveMQConnectionFactory coreFactory() throws JMSException {
+        return new ActiveMQConnectionFactory("tcp://127.0.0.1:" + port);
+    }
+
+    Connection compressingCore() throws JMSException {
+        var factory = coreFactory();
+        factory.setCompressLargeMessage(true);
+        return started(factory);
+    }
+
+    Connection amqp() throws JMSException {
+        return started(new JmsConnectionFactory("amqp://127.0.0.1:" + port));
+    }
+
+    Connection amqp(String clientId) throws JMSException {
+        return started(new JmsConnectionFactory("amqp://127.0.0.1:" + port + "?jms.clientID=" + clientId));
+    }
+
+    XAConnection xa() throws JMSException {
+        var connection = new ActiveMQXAConnectionFactory("tcp://127.0.0.1:" + port)
+                .createXAConnection(CREDENTIAL.secretId(), CREDENTIAL.secretKey());
+        connection.start();
+        return connection;
+    }
+
+    private static Connection started(ConnectionFactory factory) throws JMSException {
+        var connection = factory.createConnection(CREDENTIAL.secretId(), CREDENTIAL.secretKey());
+        connection.start();
+        return connection;
+    }
+
+    @Override
+    public void close() {
+        engine.close();
+        if (storage instanceof AutoCloseable closeable) {
+            try {
+                closeable.close();
+            } catch (Exception e) {
+                throw new IllegalStateException(e);
+            }
+        }
+    }
+
+    private static final String BROKER_XML = """
+            <configuration xmlns="urn:activemq">
+              <core xmlns="urn:activemq:core">
+                <journal-type>NIO</journal-type>
+                <journal-file-size>1M</journal-file-size>
+                <journal-pool-files>2</journal-pool-files>
+                <acceptors>
+                  <acceptor name="all">tcp://127.0.0.1:%d?protocols=CORE,AMQP</acceptor>
+                </acceptors>
+                <address-settings>
+                  <address-setting match="#">
+                    <dead-letter-address>DLQ</dead-letter-address>
+                    <expiry-address>ExpiryQueue</expiry-address>
+                    <default-address-routing-type>ANYCAST</default-address-routing-type>
+                    <default-queue-routing-type>ANYCAST</default-queue-routing-type>
+                    <auto-delete-queues>false</auto-delete-queues>
+                    <auto-delete-addresses>false</auto-delete-addresses>
+                    %s
+                  </address-setting>
+                </address-settings>
+                <addresses>
+                  <address name="DLQ"><anycast><queue name="DLQ"/></anycast></address>
+                </addresses>
+              </core>
+            </configuration>
+            """;
+}

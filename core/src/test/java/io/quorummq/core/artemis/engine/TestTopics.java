@@ -1,0 +1,108 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.engine;
+
+import static io.quorummq.core.artemis.engine.TestEngine.now;
+
+import io.quorummq.core.Limits;
+import io.quorummq.core.artemis.storage.message.MessageBody;
+import io.quorummq.core.message.MessageId;
+import io.quorummq.core.message.QueueName;
+import io.quorummq.core.topic.Account;
+import io.quorummq.core.topic.ContentFormat;
+import io.quorummq.core.topic.FilterType;
+import io.quorummq.core.topic.PublishedMessage;
+import io.quorummq.core.topic.RetryPolicy;
+import io.quorummq.core.topic.SignatureKey;
+import io.quorummq.core.topic.Subscription;
+import io.quorummq.core.topic.SubscriptionFilter;
+import io.quorummq.core.topic.SubscriptionName;
+import io.quorummq.core.topic.Tags;
+import io.quorummq.core.topic.Target;
+import io.quorummq.core.topic.Topic;
+import io.quorummq.core.topic.TopicName;
+import io.quorummq.core.topic.Topics;
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/** Provides access to the topics of a test engine as a caller with all permissions. */
+record TestTopics(TestEngine engine) {
+    Topics domain() {
+        return new Topics(
+                engine.broker().topics(), Limits.DEFAULT, engine.broker().level(), new Account() {
+                    @Override
+                    public String id() {
+                        return "";
+                    }
+
+                    @Override
+                    public QueueName target(QueueName name) {
+                        return name;
+                    }
+
+                    @Override
+                    public <T> CompletionStage<T> inTurn(Supplier<CompletionStage<T>> change) {
+                        return change.get();
+                    }
+                });
+    }
+
+    Topic create(String topic) {
+        return create(topic, FilterType.TAGS);
+    }
+
+    Topic create(String topic, FilterType filterType) {
+        return now(domain().create(new TopicName(topic), OptionalInt.empty(), filterType, false));
+    }
+
+    /** Subscribes a queue to messages that have any of the given tags, or to all messages if no tags are given. */
+    Subscription subscribe(String topic, String name, String queue, String... tags) {
+        return subscribe(topic, name, queue, new SubscriptionFilter.ByTags(new Tags(List.of(tags))));
+    }
+
+    Subscription subscribe(String topic, String name, String queue, SubscriptionFilter filter) {
+        return subscribe(topic, name, new Target.OfQueue(new QueueName(queue)), filter);
+    }
+
+    /** Creates a push subscription whose messages are never actually posted. */
+    Subscription subscribeHttp(String topic, String name) {
+        var target = new Target.OfHttp(
+                URI.create("http://receiver.example/" + name),
+                RetryPolicy.BACKOFF_RETRY,
+                ContentFormat.SIMPLIFIED,
+                Optional.empty(),
+                Optional.of(SignatureKey.of("signed")));
+        return subscribe(topic, name, target, SubscriptionFilter.ALL);
+    }
+
+    Subscription subscribe(String topic, String name, Target target, SubscriptionFilter filter) {
+        return now(domain().subscribe(new TopicName(topic), new SubscriptionName(name), target, filter));
+    }
+
+    MessageId publish(String topic, String body, String... tags) {
+        return publish(topic, new PublishedMessage(body, new Tags(List.of(tags)), Optional.empty()));
+    }
+
+    MessageId publish(String topic, PublishedMessage message) {
+        return now(domain().publish(new TopicName(topic), List.of(message))).get(0);
+    }
+
+    /** Returns the bodies of the messages that wait to be pushed. */
+    List<String> waiting(Subscription subscription) throws Exception {
+        var queue = engine.engine().server().locateQueue("quorummq.push." + subscription.id());
+        // A browser does not see messages that the queue's executor has not added yet, and flushExecutor() returns
+        // immediately if that task has not started.
+        now(CompletableFuture.supplyAsync(() -> true, queue.getExecutor()));
+        var texts = new ArrayList<String>();
+        try (var messages = queue.browserIterator()) {
+            messages.forEachRemaining(
+                    message -> texts.add(MessageBody.of(message.getMessage()).text()));
+        }
+        return texts;
+    }
+}

@@ -1,0 +1,48 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.core.artemis.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorummq.core.artemis.extension.PrivateField;
+import java.nio.file.Path;
+import java.util.Map;
+import org.apache.qpid.proton.amqp.Symbol;
+import org.apache.qpid.protonj2.client.Message;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
+
+/**
+ * Tests eviction from Proton's symbol table. The test is isolated because that table is shared by the whole process.
+ */
+@Isolated
+final class UniqueSymbolsTest {
+    @Test
+    void unusedSymbolsAreEvictedAndUsedOnesKeepTheirIdentity(@TempDir Path home) throws Exception {
+        var table = (Map<?, ?>) PrivateField.ofStatic(Symbol.class, "_symbols");
+        try (var engine = TestEngine.in(home);
+                var client = new AmqpClient(engine)) {
+            engine.create();
+            sendUniqueAnnotations(client, 0, 2);
+            Object constant = Symbol.valueOf("x-constant");
+            sendUniqueAnnotations(client, 2, 9);
+            assertThat(table.size()).isLessThan(6_000);
+            assertThat(table.containsKey("x-constant")).isFalse();
+
+            client.send("orders", Message.create("text").annotation("x-constant", 1));
+
+            assertThat((Object) Symbol.valueOf("x-constant")).isSameAs(constant);
+            assertThat(engine.take("orders", 10)).containsOnly("text");
+        }
+    }
+
+    private static void sendUniqueAnnotations(AmqpClient client, int from, int to) throws Exception {
+        for (var number = from; number < to; number++) {
+            var message = Message.create("text");
+            for (var i = 0; i < 1_000; i++) {
+                message.annotation("x-unique-" + number + "-" + i, i);
+            }
+            client.send("orders", message);
+        }
+    }
+}

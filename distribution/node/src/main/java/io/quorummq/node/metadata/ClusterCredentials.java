@@ -1,0 +1,200 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.node.metadata;
+
+import io.quorummq.core.ConfigurationException;
+import io.quorummq.core.credential.Credential;
+import io.quorummq.core.credential.CredentialBook;
+import io.quorummq.core.credential.CredentialException;
+import io.quorummq.core.credential.Credentials;
+import io.quorummq.core.credential.HashedKey;
+import io.quorummq.core.file.DurableFile;
+import io.quorummq.core.tenant.TenantName;
+import io.quorummq.replication.store.FileId;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The cluster's replicated credentials. Until the first leader has written them, the instance's initial credentials
+ * apply. The instance's credential file is kept up to date, because CLI commands use it to log in.
+ */
+public final class ClusterCredentials implements Credentials {
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterCredentials.class);
+
+    private static final int NAMED_MAX = 20;
+    /** The comment in the replicated credential file that records that the Artemis users have been imported. */
+    private static final String TAKEN_OVER = "taken over from artemis-users.properties";
+
+    private final ClusterFiles files;
+    private final CredentialBook book;
+    private final DurableFile copy;
+    private volatile @Nullable FileId read;
+    private boolean isToldWhoNeedsNoRole;
+
+    /**
+     * Loads the initial credentials.
+     *
+     * @param copy the instance's credential file, {@code etc/credential}
+     */
+    public ClusterCredentials(ClusterFiles files, DurableFile copy) {
+        this.files = files;
+        this.copy = copy;
+        var seed = copy.read()
+                .orElseThrow(() -> new ConfigurationException(
+                        "there are no credentials in " + copy + ": restore the file, or copy it from another node"));
+        book = new CredentialBook(copy.toString(), seed);
+    }
+
+    @Override
+    public Optional<Credential> find(String secretId) {
+        refresh();
+        return book.find(secretId);
+    }
+
+    @Override
+    public Optional<Credential> anyOf(TenantName tenant) {
+        return list().stream()
+                .filter(credential -> credential.tenant().equals(tenant))
+                .findFirst();
+    }
+
+    @Override
+    public boolean haveHashes() {
+        return list().stream().flatMap(credential -> credential.keys().stream()).anyMatch(HashedKey::isHashed);
+    }
+
+    /**
+     * Imports the users of an Artemis instance. This happens only once per cluster; afterwards they are ordinary
+     * credentials.
+     *
+     * @return whether any users were imported
+     */
+    synchronized boolean takeOver(List<Credential> users) {
+        refresh();
+        var added = users.stream()
+                .filter(user -> book.find(user.secretId()).isEmpty())
+                .toList();
+        if (added.isEmpty()) {
+            return false;
+        }
+        var ids = added.stream().map(Credential::secretId).collect(Collectors.joining(", "));
+        if (book.text().contains(TAKEN_OVER)) {
+            LOG.warn(
+                    "The Artemis user files contain users that the cluster does not know, but these"
+                            + " files are imported only once. Add the users with 'quorummq credential add', or"
+                            + " remove them from the files: {}",
+                    ids);
+            return false;
+        }
+        // Apply the change locally right away, for clients that connect before it is replicated.
+        book.replaceBy(book.withAll(TAKEN_OVER, added));
+        LOG.info("Imported users from the Artemis user files: {}", ids);
+        return true;
+    }
+
+    /** Returns all current credentials. */
+    public List<Credential> list() {
+        refresh();
+        return book.list();
+    }
+
+    /**
+     * Logs a one-time warning about credentials without roles. They were created before permissions were configured and
+     * are unrestricted, which would otherwise go unnoticed.
+     */
+    public synchronized void tellWhoNeedsNoRole() {
+        var unlimited = list().stream()
+                .filter(credential -> credential.roles() == null)
+                .map(Credential::secretId)
+                .toList();
+        if (!unlimited.isEmpty() && !isToldWhoNeedsNoRole) {
+            isToldWhoNeedsNoRole = true;
+            LOG.warn(
+                    "broker.xml has <security-settings>, but {} will have unrestricted access until"
+                            + " roles are assigned with 'quorummq credential set ID --role ROLE': {}",
+                    unlimited.size() == 1 ? "one credential" : unlimited.size() + " credentials",
+                    String.join(", ", unlimited.subList(0, Math.min(unlimited.size(), NAMED_MAX))));
+        }
+    }
+
+    /** Returns the serialized credentials, which the first leader writes to the replicated file. */
+    String text() {
+        refresh();
+        return book.text();
+    }
+
+    /** Returns the serialized credentials with one added. Fails if the ID already exists. */
+    public String with(Credential added) {
+        refresh();
+        return book.with(added);
+    }
+
+    /** Returns the serialized credentials with one changed. Fails if the ID does not exist. */
+    public String changed(String secretId, UnaryOperator<Credential> change) {
+        refresh();
+        return book.changed(secretId, change);
+    }
+
+    /** Returns the serialized credentials with one removed. Fails if the ID does not exist. */
+    public String without(String secretId) {
+        refresh();
+        return book.without(secretId);
+    }
+
+    /**
+     * Registers a listener that {@link #poll} calls with the ID of each credential that was removed or has lost a key
+     * or a role.
+     */
+    public void onRemoved(Consumer<String> listener) {
+        book.onRemoved(listener);
+    }
+
+    /** Checks for changes and notifies the listeners of removals. */
+    public void poll() {
+        refresh();
+        book.tellRemoved();
+    }
+
+    /** Reloads the credentials if the replicated file has changed. Otherwise this costs only an in-memory lookup. */
+    private void refresh() {
+        var now = files.version(ClusterFiles.CREDENTIALS);
+        if (now.isPresent() && !now.get().equals(read)) {
+            take(now.get());
+        }
+    }
+
+    private synchronized void take(FileId version) {
+        if (version.equals(read)) {
+            return;
+        }
+        files.text(version).ifPresent(text -> {
+            try {
+                book.replaceBy(text);
+                keep(text);
+            } catch (CredentialException e) {
+                LOG.error(
+                        "Failed to load the updated credentials; the previous credentials remain in effect: {}",
+                        e.getMessage());
+            }
+            read = version;
+        });
+    }
+
+    private void keep(String text) {
+        try {
+            if (!copy.read().equals(Optional.of(text))) {
+                copy.write(text);
+            }
+        } catch (ConfigurationException e) {
+            LOG.warn(
+                    "The cluster's credentials are in effect, but the local copy {} could not be updated: {}",
+                    copy,
+                    e.getMessage());
+        }
+    }
+}

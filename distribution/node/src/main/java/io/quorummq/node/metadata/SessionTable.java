@@ -1,0 +1,53 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.node.metadata;
+
+import io.quorummq.admin.console.Session;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** An immutable list of console sessions, oldest first. It is serialized as text with one session per line. */
+record SessionTable(List<Session> sessions) {
+    static final SessionTable EMPTY = new SessionTable(List.of());
+
+    private static final int SESSIONS_MAX = 1000;
+    private static final int SESSIONS_OF_USER_MAX = 20;
+
+    static SessionTable parse(String text) {
+        return new SessionTable(text.lines().map(Session::parse).toList());
+    }
+
+    String text() {
+        return sessions.stream().map(session -> session.line() + "\n").collect(Collectors.joining());
+    }
+
+    Optional<Session> find(String id) {
+        return sessions.stream().filter(session -> session.id().equals(id)).findFirst();
+    }
+
+    /**
+     * Returns a table with the session added. A user who logs in repeatedly evicts their own sessions rather than those
+     * of other users.
+     */
+    SessionTable with(Session added, Instant now) {
+        var next = new ArrayList<>(sessions);
+        next.removeIf(session -> session.isOver(now));
+        var own = next.stream()
+                .filter(session -> session.user().equals(added.user()))
+                .toList();
+        if (own.size() >= SESSIONS_OF_USER_MAX) {
+            next.remove(own.get(0));
+        } else if (next.size() >= SESSIONS_MAX) {
+            next.remove(0);
+        }
+        next.add(added);
+        return new SessionTable(List.copyOf(next));
+    }
+
+    SessionTable without(String id) {
+        return new SessionTable(
+                sessions.stream().filter(session -> !session.id().equals(id)).toList());
+    }
+}

@@ -1,0 +1,126 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.node.restore;
+
+import io.quorummq.config.Home;
+import io.quorummq.config.JournalFileSize;
+import io.quorummq.core.ConfigurationException;
+import io.quorummq.core.artemis.storage.survey.OldBroker;
+import io.quorummq.core.artemis.storage.survey.OldInstance;
+import io.quorummq.core.artemis.storage.survey.StoppedLock;
+import io.quorummq.core.artemis.storage.survey.Survey;
+import io.quorummq.core.artemis.storage.survey.Surveyor;
+import io.quorummq.replication.backup.Adoption;
+import java.io.IOException;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.function.Consumer;
+
+/**
+ * Imports the messages of a stopped Artemis broker into nodes that have never been started. The broker's files are only
+ * read.
+ */
+public final class BrokerImport implements AutoCloseable {
+    /** The free disk space that a node needs to operate, in addition to the imported messages. */
+    private static final long SPARE_BYTES = 256L << 20;
+
+    private final OldBroker broker;
+    private final StoppedLock lock;
+    private final SortedMap<String, Path> files;
+    private final long bytes;
+
+    private BrokerImport(OldBroker broker, StoppedLock lock) throws IOException {
+        this.broker = broker;
+        this.lock = lock;
+        this.files = broker.files();
+        long sum = 0;
+        for (var file : files.values()) {
+            sum += Files.size(file);
+        }
+        this.bytes = sum;
+    }
+
+    /**
+     * Opens an Artemis broker for import and prevents it from starting until this object is closed.
+     *
+     * @param directory the broker's instance directory or data directory
+     * @throws ConfigurationException if the broker is running or cannot be imported
+     */
+    public static BrokerImport of(Path directory) throws IOException {
+        var broker = new OldInstance(directory).broker();
+        var lock = StoppedLock.of(broker);
+        try {
+            return new BrokerImport(broker, lock);
+        } catch (IOException | RuntimeException e) {
+            lock.close();
+            throw e;
+        }
+    }
+
+    /** Returns the stored data that is not imported because it is useful only to the original broker. */
+    public List<String> notTaken() {
+        return broker.notTaken();
+    }
+
+    /** Returns the number of bytes to copy for each node. */
+    public long bytes() {
+        return bytes;
+    }
+
+    /**
+     * Reads and counts all messages.
+     *
+     * @param clock determines which messages are still delayed
+     * @throws ConfigurationException if data is corrupt or missing
+     */
+    public Survey survey(InstantSource clock) throws IOException {
+        return new Surveyor(broker, clock).survey();
+    }
+
+    /**
+     * Checks the preconditions of {@link #into}.
+     *
+     * @throws ConfigurationException if a node has been started before, or there is not enough disk space
+     */
+    public void requirePossible(List<Home> homes) throws IOException {
+        var fileBytes = broker.journalFileBytes();
+        var needed = new HashMap<FileStore, Long>();
+        for (var home : homes) {
+            Restoration.of(home).requireNew();
+            new JournalFileSize(home, fileBytes).isSettled(); // This throws if the configuration is invalid.
+            needed.merge(Files.getFileStore(home.data()), bytes + SPARE_BYTES, Long::sum);
+        }
+        for (var disk : needed.entrySet()) {
+            var free = disk.getKey().getUsableSpace();
+            if (free < disk.getValue()) {
+                throw new ConfigurationException("the disk of " + homes.get(0).data() + " has " + (free >> 20)
+                        + " MB free, but " + (disk.getValue() >> 20) + " MB are needed: " + (bytes >> 20)
+                        + " MB of messages for each node, plus working space");
+            }
+        }
+    }
+
+    /**
+     * Copies all data into each instance directory. The import can be retried after a failure.
+     *
+     * @param begun called with each instance directory before copying to it starts
+     */
+    public void into(List<Home> homes, Consumer<Home> begun) throws IOException {
+        try (var adoption = new Adoption(files)) {
+            for (var home : homes) {
+                begun.accept(home);
+                new JournalFileSize(home, broker.journalFileBytes()).settle();
+                Restoration.of(home).with(adoption);
+            }
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        lock.close();
+    }
+}

@@ -1,0 +1,99 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.node.shard;
+
+import io.quorummq.core.FeatureLevel;
+import io.quorummq.core.artemis.QueuePlugin;
+import io.quorummq.core.artemis.configuration.BrokerConfiguration;
+import io.quorummq.core.artemis.configuration.EngineSettings;
+import io.quorummq.core.artemis.engine.EmbeddedArtemis;
+import io.quorummq.core.artemis.storage.Storage;
+import io.quorummq.core.credential.Credentials;
+import io.quorummq.core.memory.MemoryAlarm;
+import io.quorummq.core.memory.MemoryBudget;
+import io.quorummq.core.push.PushListener;
+import io.quorummq.core.queue.Broker;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.InstantSource;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The broker of one leadership term: the engine running on the stored files, with its queues, leases, timers and
+ * acceptors. Callers must not cache it; they obtain an {@code Optional} of it for each use.
+ */
+public final class ActiveBroker implements AutoCloseable {
+    private static final Duration ABANDON_MAX = Duration.ofSeconds(10);
+
+    private final EmbeddedArtemis engine;
+    private @Nullable PushListener pusher;
+
+    /** Creates the broker without starting it. */
+    public ActiveBroker(
+            BrokerConfiguration configuration,
+            MemoryBudget budget,
+            MemoryAlarm alarm,
+            Storage storage,
+            Credentials credentials,
+            InstantSource clock,
+            SecureRandom random,
+            FeatureLevel level) {
+        engine = new EmbeddedArtemis(
+                configuration,
+                EngineSettings.of(configuration.pluginSettings(new QueuePlugin()), budget),
+                alarm,
+                storage,
+                credentials,
+                clock,
+                random,
+                level);
+    }
+
+    /**
+     * Sets the listener that delivers pending messages to HTTP endpoints. Must be called before the broker is started.
+     */
+    public void pushTo(PushListener listener) {
+        pusher = listener;
+    }
+
+    /** Starts the broker and returns once JMS and AMQP clients can connect. */
+    public void start() {
+        engine.start();
+        if (pusher != null) {
+            engine.pushTo(pusher);
+        }
+    }
+
+    public Broker broker() {
+        return engine.broker();
+    }
+
+    public void catchUp() {
+        engine.catchUp();
+    }
+
+    public boolean isActive() {
+        return engine.isActive();
+    }
+
+    /** Returns the port on which an acceptor listens. */
+    public int port(String acceptor) {
+        return engine.port(acceptor);
+    }
+
+    public void closeConnectionsOf(String secretId) {
+        engine.closeConnectionsOf(secretId);
+    }
+
+    /** Stops the broker gracefully, after completing and persisting the operations in progress. */
+    @Override
+    public void close() {
+        engine.close();
+    }
+
+    /**
+     * Closes all connections immediately and stops without writing anything. Called when this node has lost leadership.
+     */
+    void abandon() {
+        engine.abandon(ABANDON_MAX);
+    }
+}

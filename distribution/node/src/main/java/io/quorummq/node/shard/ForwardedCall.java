@@ -1,0 +1,37 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.node.shard;
+
+import io.quorummq.core.thread.FutureFailure;
+import io.quorummq.core.thread.Unattended;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
+
+/**
+ * Wraps a call that is delegated to another node or component. Failures are translated for the caller, and cancellation
+ * is propagated to the delegate.
+ */
+final class ForwardedCall {
+    private ForwardedCall() {}
+
+    /**
+     * Returns a future that completes with the outcome of {@code work} and cancels {@code work} if it is canceled
+     * itself.
+     */
+    static CompletableFuture<byte[]> of(CompletableFuture<byte[]> work, UnaryOperator<Throwable> meaning) {
+        var answer = new CompletableFuture<byte[]>();
+        Unattended.whenDone(work, (reply, failure) -> {
+            if (failure == null) {
+                answer.complete(reply);
+            } else {
+                answer.completeExceptionally(meaning.apply(FutureFailure.cause(failure)));
+            }
+        });
+        Unattended.whenDone(answer, (reply, failure) -> {
+            if (failure instanceof CancellationException) {
+                work.cancel(false);
+            }
+        });
+        return answer;
+    }
+}

@@ -1,0 +1,269 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.node.shard;
+
+import io.quorummq.cluster.ClusterStatus.ReplicaStatus;
+import io.quorummq.core.ConfigurationException;
+import io.quorummq.core.queue.Broker;
+import io.quorummq.core.queue.Leader;
+import io.quorummq.core.thread.OffsetClock;
+import io.quorummq.node.shard.LeaderBroker.Serving;
+import io.quorummq.replication.consensus.LocalNode;
+import io.quorummq.replication.consensus.RaftMember;
+import io.quorummq.replication.consensus.ReplicationFigures;
+import io.quorummq.replication.consensus.ShardId;
+import io.quorummq.replication.identity.Member;
+import io.quorummq.replication.leadership.Lag;
+import io.quorummq.replication.peer.Peers;
+import io.quorummq.replication.state.Scrubbing;
+import io.quorummq.replication.state.StoreState;
+import io.quorummq.replication.store.LocalDisk;
+import io.quorummq.replication.store.StoreSettings;
+import io.quorummq.replication.time.ClusterClock;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One Raft group on this node. It holds the local replica of the files, tracks the leader, and runs the broker while
+ * this node is the leader.
+ */
+public final class Shard implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Shard.class);
+    private static final Duration SCRUB_REST = Duration.ofHours(1);
+
+    private final ShardId id;
+    private final StoreState state;
+    private final ClusterClock clock;
+    private final OffsetClock queueClock;
+    private final Change change;
+    private final LeaderBroker leaderBroker;
+    private final NodeLeader leader;
+    private final Scrubbing scrubbing;
+    private final Repair repair;
+    private volatile @Nullable RaftMember member;
+
+    /**
+     * Creates the shard without opening it.
+     *
+     * @param data the node's data directory
+     * @param activation creates the broker when this node becomes the leader
+     */
+    public Shard(
+            ShardId id,
+            Path data,
+            long scrubBytesPerSecond,
+            InstantSource wall,
+            LeaderBroker.Activation activation,
+            Peers peers,
+            Executor threads) {
+        this.id = id;
+        state = new StoreState(id.name(), disk(id, data), StoreSettings.DEFAULT);
+        clock = new ClusterClock(wall, System::nanoTime);
+        queueClock = new OffsetClock(clock);
+        change = new Change(threads);
+        leaderBroker = new LeaderBroker(state, activation, change, System::nanoTime);
+        leader = new NodeLeader(this::broker, this::otherLeader, peers, change);
+        scrubbing = new Scrubbing(
+                id.name(),
+                state::store,
+                new Scrubbing.Pace(scrubBytesPerSecond, SCRUB_REST),
+                wall,
+                System::nanoTime,
+                state.damage()::report);
+        repair = new Repair(this::running, state.damage(), threads, System::nanoTime);
+    }
+
+    private static LocalDisk disk(ShardId id, Path data) {
+        try {
+            return new LocalDisk(id.filesDirectory(data));
+        } catch (IOException e) {
+            throw new ConfigurationException("cannot open the replicated files: " + e, e);
+        }
+    }
+
+    /**
+     * Joins the Raft group. The member is closed during a snapshot transfer from another node and reopens
+     * automatically.
+     */
+    public void open(LocalNode node, List<Member> firstMembers, RaftMember.Formation formation) throws IOException {
+        var opened = new RaftMember(node, id, firstMembers, state, clock, leaderBroker);
+        opened.open(formation);
+        member = opened;
+        scrubbing.start();
+    }
+
+    /** Returns whether this node is the only member of the group. */
+    public boolean isAlone() {
+        return running().filter(one -> one.membership().members().size() == 1).isPresent();
+    }
+
+    public String name() {
+        return id.name();
+    }
+
+    public ShardId id() {
+        return id;
+    }
+
+    public StoreState state() {
+        return state;
+    }
+
+    /** Returns the clock that the queues use. It shows the cluster time unless a test has advanced it. */
+    public OffsetClock queueClock() {
+        return queueClock;
+    }
+
+    /** Returns the cluster clock. */
+    public ClusterClock clock() {
+        return clock;
+    }
+
+    /**
+     * Returns this node's Raft member, whether open or closed. The result is empty until the member has been opened
+     * once.
+     */
+    public Optional<RaftMember> member() {
+        return Optional.ofNullable(member);
+    }
+
+    /** Returns this node's Raft member, or throws if it has never been opened. */
+    public RaftMember raft() {
+        return member().orElseThrow(() -> new IllegalStateException("this node has not joined its cluster yet"));
+    }
+
+    /** Returns this node's Raft member if it is currently open. */
+    public Optional<RaftMember> running() {
+        return member().filter(RaftMember::isOpen);
+    }
+
+    public LeaderBroker leaderBroker() {
+        return leaderBroker;
+    }
+
+    /** Returns the current leader context, if this node is serving. Callers must not cache the result. */
+    public Optional<Serving> serving() {
+        return leaderBroker.serving();
+    }
+
+    public Scrubbing scrubbing() {
+        return scrubbing;
+    }
+
+    /** Returns the accessor for the leader that serves this shard's queues. */
+    public Leader leader() {
+        return leader;
+    }
+
+    /** Returns the broker if this node is the leader. */
+    public Optional<Broker> broker() {
+        return serving().map(now -> now.broker().broker());
+    }
+
+    private boolean leads() {
+        return running().filter(one -> one.status().leads()).isPresent();
+    }
+
+    /** Returns the current leader if it is another node. */
+    public Optional<Member> otherLeader() {
+        return running().flatMap(here -> {
+            var leads = here.status().leader();
+            return here.membership().members().stream()
+                    .filter(one -> one.id().equals(leads) && !one.id().equals(here.id()))
+                    .findFirst();
+        });
+    }
+
+    /** Returns the hosts of the group's members. */
+    public List<String> hosts() {
+        return running()
+                .map(here ->
+                        here.membership().members().stream().map(Member::host).toList())
+                .orElse(List.of());
+    }
+
+    /** Returns whether this node can serve requests, which is the case if it is the leader or knows the leader. */
+    public boolean isReady() {
+        return serving().isPresent() || otherLeader().isPresent();
+    }
+
+    /** Returns whether this node itself currently holds the broker's ports. */
+    public boolean holdsPorts() {
+        return leads() || leaderBroker.holdsPorts();
+    }
+
+    /** Returns a future that completes when the leadership state reported by the methods above may have changed. */
+    public CompletableFuture<Void> change() {
+        return change.next();
+    }
+
+    /** Returns a description of what the shard is waiting for before it can serve clients. */
+    public String startState() {
+        if (running().isEmpty()) {
+            return "reading the Raft log and the data files";
+        }
+        return leads()
+                ? "this node is the leader and is loading its queues"
+                : "waiting for a leader: a majority of the nodes must be running";
+    }
+
+    /** Returns the state to report while this node is the leader but is not serving yet. */
+    public Optional<String> opening() {
+        return Optional.of(ReplicaStatus.OPENING)
+                .filter(opening -> leads() && serving().isEmpty());
+    }
+
+    /** Returns a description of the known corruption in this replica, if any. */
+    public Optional<String> damage() {
+        return repair.trouble();
+    }
+
+    /** Starts a repair of corrupt files if one is needed. */
+    public void lookAfterFiles() {
+        repair.lookAfter();
+    }
+
+    /** Returns the replication statistics, for use in metrics. */
+    public Optional<ReplicationFigures> figures() {
+        return member().map(RaftMember::figures);
+    }
+
+    public List<Lag> lags() {
+        return running().map(RaftMember::lags).orElse(List.of());
+    }
+
+    /** Transfers leadership if this node is the leader, and stops participating in the Raft group. */
+    @Override
+    public void close() {
+        running().ifPresent(here -> {
+            retire(here);
+            try {
+                here.close();
+            } catch (IOException e) {
+                LOG.error("Failed to close the Raft member of shard {} cleanly", id.name(), e);
+            }
+        });
+        scrubbing.close();
+    }
+
+    private static void retire(RaftMember member) {
+        try {
+            member.retire().get(30, TimeUnit.SECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (ExecutionException | TimeoutException e) {
+            LOG.warn("Leadership transfer did not complete in time; shutting down anyway");
+        }
+    }
+}

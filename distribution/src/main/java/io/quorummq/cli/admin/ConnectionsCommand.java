@@ -1,0 +1,45 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.cli.admin;
+
+import io.quorummq.cli.client.CmqCommands;
+import io.quorummq.cli.client.ListOptions;
+import io.quorummq.cli.output.Report;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** The {@code connections} command, which lists the clients of a running node. */
+@Command(
+        name = "connections",
+        mixinStandardHelpOptions = true,
+        description = "List client connections of JMS, AMQP and other messaging protocols.")
+public final class ConnectionsCommand implements Callable<Integer> {
+    @Mixin
+    private CmqCommands commands;
+
+    @Mixin
+    private ListOptions list = new ListOptions();
+
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "WORD",
+            description = "Show only connections whose user, protocol, remote address or client ID contains this text")
+    private @Nullable String word;
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    /** Creates the command, which calls the node selected by the given options. */
+    public ConnectionsCommand(CmqCommands commands) {
+        this.commands = commands;
+    }
+
+    @Override
+    public Integer call() {
+        return list.search(commands, spec, Report.CONNECTIONS, word);
+    }
+}

@@ -1,0 +1,234 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.cli.admin;
+
+import io.quorummq.cli.option.HomeOption;
+import io.quorummq.cli.option.Version;
+import io.quorummq.cli.output.JsonOut;
+import io.quorummq.cluster.ClusterConnector;
+import io.quorummq.cluster.CredentialChange;
+import io.quorummq.config.FirstCredential;
+import io.quorummq.core.credential.Credential;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.security.SecureRandom;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/**
+ * The {@code credential} commands, which manage the credentials of a cluster. Changes take effect on all nodes
+ * immediately.
+ */
+@Command(
+        name = "credential",
+        addMethodSubcommands = false,
+        description = "Add, list, change or remove the cluster's credentials. Changes take effect on all nodes"
+                + " immediately.",
+        mixinStandardHelpOptions = true,
+        versionProvider = Version.class)
+public final class CredentialCommand implements Runnable {
+    private final ClusterConnector connector;
+    private final SecureRandom random;
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    /**
+     * Creates the command. It reaches a running cluster through the connector and generates IDs and keys from the
+     * random source.
+     */
+    public CredentialCommand(ClusterConnector connector, SecureRandom random) {
+        this.connector = connector;
+        this.random = random;
+    }
+
+    @Override
+    public void run() {
+        throw new ParameterException(spec.commandLine(), "missing subcommand: add, list, set or remove");
+    }
+
+    @Command(
+            name = "add",
+            mixinStandardHelpOptions = true,
+            description = "Add a credential and print it. Only IDs that begin with AKID can sign HTTP requests; any"
+                    + " ID can log in over JMS and AMQP.")
+    void add(
+            @Mixin HomeOption home,
+            @Parameters(arity = "0..1", paramLabel = "SECRET_ID", description = "Secret ID; generated if omitted")
+                    @Nullable
+                    String secretId,
+            @Option(
+                            names = "--secret-key",
+                            arity = "0..1",
+                            interactive = true,
+                            paramLabel = "SECRET_KEY",
+                            description = "Secret key; generated if omitted, and prompted for if the option has no"
+                                    + " value")
+                    @Nullable
+                    String secretKey,
+            @Option(
+                            names = "--role",
+                            paramLabel = "ROLE",
+                            description = "Role to assign (repeatable); <security-settings> in broker.xml"
+                                    + " grants permissions to roles, and " + Credential.ADMINISTRATOR
+                                    + " has all permissions")
+                    @Nullable
+                    List<String> roles,
+            @Option(
+                            names = "--tenant",
+                            paramLabel = "TENANT",
+                            defaultValue = "default",
+                            description = "Tenant that the credential belongs to; cannot be changed later")
+                    String tenant,
+            @Option(names = "--json", description = "Print JSON") boolean isJson)
+            throws IOException {
+        var generated = FirstCredential.generated(random);
+        var added = new Credential(
+                        Optional.ofNullable(secretId).orElse(generated.secretId()),
+                        Optional.ofNullable(secretKey).orElse(generated.secretKey()))
+                .in(tenant);
+        added = roles == null ? added : added.withRoles(named(roles));
+        CredentialKeeper.of(home.home(), connector).add(added);
+        if (isJson) {
+            JsonOut.print(out(), members(added, true));
+        } else {
+            out().println("secretId   " + added.secretId());
+            out().println("secretKey  " + added.secretKey());
+        }
+    }
+
+    @Command(
+            name = "list",
+            mixinStandardHelpOptions = true,
+            description = "List the IDs and roles of all credentials. Keys are printed only with --keys.")
+    void list(
+            @Mixin HomeOption home,
+            @Option(names = "--keys", description = "Also print the secret keys") boolean isWithKeys,
+            @Option(names = "--json", description = "Print JSON") boolean isJson)
+            throws IOException {
+        var credentials = CredentialKeeper.of(home.home(), connector).list();
+        if (isJson) {
+            JsonOut.print(
+                    out(),
+                    credentials.stream()
+                            .map(credential -> members(credential, isWithKeys))
+                            .toList());
+            return;
+        }
+        for (var credential : credentials) {
+            var line = new StringBuilder(credential.secretId());
+            if (isWithKeys) {
+                line.append(' ').append(credential.secretKey());
+            }
+            var roles = credential.roles();
+            if (roles != null) {
+                line.append(" roles=").append(String.join(",", roles));
+            }
+            if (!credential.tenant().isDefault()) {
+                line.append(" tenant=").append(credential.tenant());
+            }
+            if (credential.olderKey() != null) {
+                line.append(" older-key=").append(isWithKeys ? credential.olderKey() : "valid");
+            }
+            out().println(line);
+        }
+    }
+
+    @Command(
+            name = "set",
+            mixinStandardHelpOptions = true,
+            description = "Change the roles or the key of a credential. After a new key is set, the previous"
+                    + " key stays valid until it is removed.")
+    void set(
+            @Mixin HomeOption home,
+            @Parameters(paramLabel = "SECRET_ID", description = "Secret ID of the credential") String secretId,
+            @Option(
+                            names = "--role",
+                            paramLabel = "ROLE",
+                            description = "Role to assign (repeatable), replacing all current roles; --role= removes"
+                                    + " all roles")
+                    @Nullable
+                    List<String> roles,
+            @ArgGroup @Nullable NewKey newKey,
+            @Option(
+                            names = "--remove-older-key",
+                            description = "Keep only the newest existing key; connections that use the older"
+                                    + " key are closed")
+                    boolean isOlderKeyDropped) {
+        if (roles == null && newKey == null && !isOlderKeyDropped) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "nothing to change: specify --role, --new-key, --secret-key or --remove-older-key");
+        }
+        var key = newKey == null ? null : newKey.key(random);
+        CredentialKeeper.of(home.home(), connector)
+                .change(secretId, new CredentialChange(roles == null ? null : named(roles), isOlderKeyDropped, key));
+        out().println("Changed " + secretId);
+        if (newKey != null && newKey.isGenerated) {
+            out().println("secretKey  " + key);
+        }
+    }
+
+    /** The mutually exclusive options that either generate or supply a new key. */
+    private static final class NewKey {
+        @Option(names = "--new-key", required = true, description = "Generate a new key and print it")
+        private boolean isGenerated;
+
+        @Option(
+                names = "--secret-key",
+                required = true,
+                arity = "0..1",
+                interactive = true,
+                paramLabel = "SECRET_KEY",
+                description = "New secret key; prompted for if the option has no value")
+        private @Nullable String given;
+
+        private String key(SecureRandom random) {
+            return given == null ? FirstCredential.generated(random).secretKey() : given;
+        }
+    }
+
+    private static List<String> named(List<String> roles) {
+        return roles.stream().filter(role -> !role.isEmpty()).toList();
+    }
+
+    @Command(
+            name = "remove",
+            mixinStandardHelpOptions = true,
+            description = "Remove a credential and close the connections that use it.")
+    void remove(
+            @Mixin HomeOption home,
+            @Parameters(paramLabel = "SECRET_ID", description = "Secret ID of the credential") String secretId) {
+        CredentialKeeper.of(home.home(), connector).remove(secretId);
+        out().println("Removed " + secretId);
+    }
+
+    private static Map<String, @Nullable Object> members(Credential credential, boolean isWithKey) {
+        var members = new LinkedHashMap<String, @Nullable Object>();
+        members.put("secretId", credential.secretId());
+        if (isWithKey) {
+            members.put("secretKey", credential.secretKey());
+        }
+        var roles = credential.roles();
+        members.put("roles", roles == null ? null : List.copyOf(roles));
+        members.put("canSign", credential.canSign());
+        if (!credential.tenant().isDefault()) {
+            members.put("tenant", credential.tenant().value());
+        }
+        return members;
+    }
+
+    private PrintWriter out() {
+        return spec.commandLine().getOut();
+    }
+}

@@ -1,0 +1,205 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.cli.admin;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.quorummq.cli.client.CmqCommands;
+import io.quorummq.cli.option.PipedBody;
+import io.quorummq.cli.output.Terminal;
+import io.quorummq.cluster.ClusterConnector;
+import io.quorummq.cluster.ClusterException;
+import io.quorummq.config.Home;
+import io.quorummq.core.ConfigurationException;
+import io.quorummq.core.artemis.configuration.BrokerConfiguration;
+import io.quorummq.core.credential.CredentialException;
+import io.quorummq.core.file.FileFailure;
+import io.quorummq.core.file.SyncedFiles;
+import io.quorummq.core.thread.FutureFailure;
+import io.quorummq.definitions.DefinitionsFile;
+import io.quorummq.definitions.Export;
+import io.quorummq.definitions.Import;
+import io.quorummq.definitions.TenantUsers;
+import io.quorummq.definitions.Users;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.concurrent.CompletionException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/**
+ * The {@code definitions export|import} commands, which save the definitions of a running cluster to a file and load
+ * them from one.
+ */
+@Command(
+        name = "definitions",
+        addMethodSubcommands = false,
+        mixinStandardHelpOptions = true,
+        description = "Export and import queues, topics, subscriptions and users, without messages.")
+public final class DefinitionsCommand implements Runnable {
+    private static final int FILE_BYTES_MAX = 64 << 20;
+
+    private final ClusterConnector connector;
+    private final InputStream input;
+    private final SecureRandom random;
+
+    @Mixin
+    private CmqCommands commands;
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    /**
+     * Creates the command. It manages users through the connector and generates the keys of new users from the random
+     * source.
+     */
+    public DefinitionsCommand(
+            CmqCommands commands, ClusterConnector connector, InputStream input, SecureRandom random) {
+        this.commands = commands;
+        this.connector = connector;
+        this.input = input;
+        this.random = random;
+    }
+
+    @Override
+    public void run() {
+        throw new ParameterException(spec.commandLine(), "missing subcommand for definitions: export or import");
+    }
+
+    @Command(name = "export", mixinStandardHelpOptions = true, description = "Write the definitions as JSON.")
+    int export(
+            @Parameters(
+                            arity = "0..1",
+                            paramLabel = "FILE",
+                            defaultValue = PipedBody.NAME,
+                            description = "File to create or replace, readable only by its owner; - or omitted:"
+                                    + " standard output")
+                    Path file,
+            @Option(names = "--secrets", description = "Include the users' secret keys; requires FILE")
+                    boolean hasSecrets,
+            @Option(names = "--no-users", description = "Do not export users") boolean isWithoutUsers) {
+        var isPiped = file.toString().equals(PipedBody.NAME);
+        if (isPiped && hasSecrets) {
+            throw new ParameterException(
+                    spec.commandLine(), "--secrets requires a FILE, which only its owner will be able to read");
+        }
+        if (!isPiped) {
+            requireReplaceable(file);
+        }
+        var home = isWithoutUsers ? null : homeOfUsers();
+        return commands.run(spec, (client, out) -> {
+            var definitions =
+                    Export.of(client, home == null ? List.of() : usersOf(home).list(), hasSecrets);
+            var text = DefinitionsFile.text(definitions);
+            if (isPiped) {
+                out.print(text);
+            } else {
+                SyncedFiles.replace(file, text.getBytes(UTF_8));
+            }
+            if (out.checkError()) {
+                throw new IllegalStateException("failed to write the definitions to standard output");
+            }
+            for (var name : definitions.signedSubscriptions()) {
+                spec.commandLine()
+                        .getErr()
+                        .println("the signatureKey of subscription " + name
+                                + " is not exported: add it before importing into another cluster");
+            }
+        });
+    }
+
+    @Command(
+            name = "import",
+            mixinStandardHelpOptions = true,
+            description = "Validate a definitions file, then create or update the objects that it defines. Nothing"
+                    + " is deleted.")
+    int importFrom(
+            @Parameters(paramLabel = "FILE", description = "File in the format written by export; -: standard input")
+                    Path file,
+            @Option(names = "--dry-run", description = "Show the changes without applying them") boolean isDry,
+            @Option(names = "--no-users", description = "Ignore the users in the file") boolean isWithoutUsers,
+            @Option(names = "--yes", description = "Also apply attributes that would expire existing messages")
+                    boolean yes)
+            throws IOException {
+        var wanted = DefinitionsFile.parse(read(file));
+        var home = isWithoutUsers || !wanted.hasUsers() ? null : homeOfUsers();
+        return commands.run(spec, (client, out) -> {
+            var plan = Import.of(client, wanted, yes);
+            if (home != null) {
+                plan.addUsers(
+                        usersOf(home),
+                        () -> BrokerConfiguration.read(home.brokerXml(), home.directory())
+                                .hasPermissions(),
+                        random);
+            }
+            var changes = plan.changes();
+            for (var change : changes) {
+                if (!isDry) {
+                    make(change);
+                }
+                out.println(Terminal.printable(change.text()));
+            }
+            out.println(
+                    changes.isEmpty()
+                            ? "nothing to change"
+                            : (isDry ? "changes that would be made: " : "changes made: ") + changes.size());
+        });
+    }
+
+    private static void make(Import.Change change) {
+        try {
+            change.make().run();
+        } catch (CompletionException | CredentialException | ClusterException e) {
+            throw new IllegalStateException(
+                    "import stopped at '" + change.text() + "': "
+                            + FutureFailure.cause(e).getMessage()
+                            + "; the changes printed so far were applied, and running the same import again"
+                            + " resumes from here",
+                    e);
+        }
+    }
+
+    /** Verifies that the export can replace the file. A device or a symbolic link must not be replaced. */
+    private void requireReplaceable(Path file) {
+        var isOther =
+                Files.exists(file, LinkOption.NOFOLLOW_LINKS) && !Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS);
+        if (isOther || !Files.isDirectory(file.toAbsolutePath().resolveSibling("."))) {
+            throw new ParameterException(
+                    spec.commandLine(), "FILE=" + file + ", allowed: a regular file in an existing directory, or -");
+        }
+    }
+
+    private byte[] read(Path file) {
+        try (var in = file.toString().equals(PipedBody.NAME) ? input : Files.newInputStream(file)) {
+            var bytes = in.readNBytes(FILE_BYTES_MAX + 1);
+            if (bytes.length > FILE_BYTES_MAX) {
+                throw new ConfigurationException(file + " is too large; maximum: " + FILE_BYTES_MAX + " bytes");
+            }
+            return bytes;
+        } catch (IOException e) {
+            throw new ConfigurationException("nothing was imported: " + FileFailure.text(e), e);
+        }
+    }
+
+    private Home homeOfUsers() {
+        return commands.home()
+                .orElseThrow(() -> new ParameterException(
+                        spec.commandLine(),
+                        "accessing users requires a node's instance directory: specify --home"
+                                + " instead of --endpoint, or use --no-users"));
+    }
+
+    private Users usersOf(Home home) {
+        var all = new CredentialKeeper.OfCluster(home, connector);
+        return new TenantUsers(all, commands.tenantAmong(all));
+    }
+}

@@ -1,0 +1,123 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.cli.admin;
+
+import io.quorummq.cli.client.AttributeText;
+import io.quorummq.cli.client.AttributeWords;
+import io.quorummq.cli.client.CmqCommands;
+import io.quorummq.cli.client.ListOptions;
+import io.quorummq.cli.output.JsonOut;
+import io.quorummq.cli.output.Report;
+import io.quorummq.cmqclient.Listing;
+import io.quorummq.core.tenant.Quota;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** The {@code quorummq tenant} commands, which manage the tenants of a cluster and their quotas. */
+@Command(
+        name = "tenant",
+        addMethodSubcommands = false,
+        mixinStandardHelpOptions = true,
+        description = "List, show, create, limit and delete tenants of a running node.")
+public final class TenantCommand implements Runnable {
+    private static final String LIMITS =
+            "Quotas: maxQps, maxBps, maxQueues, maxTopics, maxSubscriptions, maxConnections,"
+                    + " maxLeased, maxDelayed; each takes a number or none";
+    private static final AttributeWords WORDS = new AttributeWords(
+            "a tenant", Stream.of(Quota.values()).map(Quota::parameter).toList(), List.of());
+
+    @Mixin
+    private CmqCommands commands;
+
+    @Spec
+    @SuppressWarnings("NullAway.Init") // Injected by picocli before any command runs.
+    private CommandSpec spec;
+
+    public TenantCommand(CmqCommands commands) {
+        this.commands = commands;
+    }
+
+    @Override
+    public void run() {
+        throw new ParameterException(
+                spec.commandLine(), "missing subcommand for tenant: list, show, create, set or delete");
+    }
+
+    @Command(name = "list", mixinStandardHelpOptions = true, description = "List tenants and their resource usage.")
+    int list(
+            @Parameters(
+                            arity = "0..1",
+                            paramLabel = "WORD",
+                            description = "Show only tenants whose name contains this text")
+                    @Nullable
+                    String word,
+            @Mixin ListOptions list) {
+        return list.search(commands, spec, Report.TENANTS, word);
+    }
+
+    @Command(name = "show", mixinStandardHelpOptions = true, description = "Show a tenant's resource usage and limits.")
+    int show(
+            @Parameters(paramLabel = "TENANT", description = "Tenant name") String tenant,
+            @Option(names = "--json", description = "Print a JSON object") boolean json) {
+        return commands.run(spec, (client, out) -> {
+            for (var row : Listing.TENANTS.all(client, Map.of("tenant", tenant))) {
+                if (!row.text("tenantName").equals(tenant)) {
+                    continue;
+                }
+                if (json) {
+                    JsonOut.print(out, row.members());
+                } else {
+                    AttributeText.print(out, row.members(), name -> false);
+                }
+            }
+        });
+    }
+
+    @Command(
+            name = "create",
+            mixinStandardHelpOptions = true,
+            description = "Create a tenant. Use 'credential add --tenant' to create a credential for it.")
+    int create(
+            @Parameters(
+                            index = "0",
+                            paramLabel = "TENANT",
+                            description = "Tenant name: lowercase letters, digits and hyphens")
+                    String tenant,
+            @Parameters(index = "1..*", arity = "0..*", paramLabel = "LIMIT=VALUE", description = LIMITS) @Nullable
+                    List<String> limits) {
+        return call("CreateTenant", tenant, limits == null ? List.of() : limits);
+    }
+
+    @Command(name = "set", mixinStandardHelpOptions = true, description = "Change limits of a tenant.")
+    int set(
+            @Parameters(index = "0", paramLabel = "TENANT", description = "Tenant name") String tenant,
+            @Parameters(index = "1..*", arity = "1..*", paramLabel = "LIMIT=VALUE", description = LIMITS)
+                    List<String> limits) {
+        return call("SetTenantAttributes", tenant, limits);
+    }
+
+    @Command(
+            name = "delete",
+            mixinStandardHelpOptions = true,
+            description = "Delete a tenant that has no credentials, queues, topics or dead letters.")
+    int delete(@Parameters(paramLabel = "TENANT", description = "Tenant name") String tenant) {
+        return call("DeleteTenant", tenant, List.of());
+    }
+
+    private int call(String action, String tenant, List<String> limits) {
+        var parameters = new HashMap<>(WORDS.parse(spec.commandLine(), limits));
+        parameters.replaceAll((limit, value) -> value.isEmpty() ? "none" : value);
+        parameters.put("tenantName", tenant);
+        return commands.run(
+                spec, (client, out) -> client.call(action, parameters).join());
+    }
+}

@@ -1,0 +1,74 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.cli.cluster;
+
+import io.quorummq.cluster.CertificateAnswer;
+import io.quorummq.cluster.ClusterClient;
+import io.quorummq.cluster.ClusterException;
+import io.quorummq.cluster.ClusterRequest;
+import io.quorummq.config.CertificateAuthority;
+import io.quorummq.core.ConfigurationException;
+import io.quorummq.replication.identity.ClusterConfiguration;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+
+/**
+ * Issues a new certificate to every node of a cluster, one node at a time. The old certificates remain valid until they
+ * expire.
+ */
+final class CertificateRenewal {
+    private static final Duration ANSWER_MAX = Duration.ofSeconds(15);
+
+    private final CertificateAuthority authority;
+    private final ClusterConfiguration cluster;
+
+    CertificateRenewal(CertificateAuthority authority, ClusterConfiguration cluster) {
+        this.authority = authority;
+        this.cluster = cluster;
+    }
+
+    /**
+     * Renews the certificates of the running nodes, prints the outcome for each node, and returns whether all
+     * succeeded.
+     */
+    boolean overTheNetwork(ClusterClient client, PrintWriter out, PrintWriter err) {
+        var isDone = true;
+        for (var label : cluster.nodes().keySet()) {
+            try {
+                out.println(label + ": valid until " + renew(client, label).until());
+            } catch (ClusterException e) {
+                err.println("quorummq: failed to renew the certificate of " + label + ", which keeps its current one: "
+                        + e.getMessage());
+                isDone = false;
+            }
+        }
+        return isDone;
+    }
+
+    private CertificateAnswer renew(ClusterClient client, String label) {
+        var request = ClusterRequest.of(ClusterRequest.RENEW).with(ClusterRequest.NODE, label);
+        var holder = client.call(
+                request, ANSWER_MAX, answer -> CertificateAnswer.parse(answer).publicKey());
+        var signed = request.with(
+                        ClusterRequest.CERTIFICATE,
+                        authority.certify(label, cluster.address(label).host(), holder))
+                .with(ClusterRequest.AUTHORITY, authority.trusted());
+        return client.call(signed, ANSWER_MAX, CertificateAnswer::parse);
+    }
+
+    /** Writes the new TLS files to one directory per node, from which the operator copies them to that node. */
+    void into(Path directory, PrintWriter out) {
+        cluster.nodes().forEach((label, address) -> {
+            var own = directory.resolve(label);
+            try {
+                Files.createDirectories(own);
+            } catch (IOException e) {
+                throw new ConfigurationException("cannot create " + own + ": " + e, e);
+            }
+            authority.issue(label, address.host(), own);
+            out.println("copy the files in " + own + " to etc/tls/ on " + label);
+        });
+    }
+}

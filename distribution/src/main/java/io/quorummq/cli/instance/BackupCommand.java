@@ -1,0 +1,56 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.cli.instance;
+
+import io.quorummq.cli.option.HomeOption;
+import io.quorummq.cli.option.Version;
+import io.quorummq.cluster.BackupMade;
+import io.quorummq.cluster.ClusterConnector;
+import io.quorummq.cluster.ClusterRequest;
+import java.nio.file.Path;
+import java.time.Duration;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** The {@code backup} command, which writes an online backup of a running cluster from any of its nodes. */
+@Command(
+        name = "backup",
+        mixinStandardHelpOptions = true,
+        versionProvider = Version.class,
+        description = "Write a backup of the running cluster to a directory on the machine of this"
+                + " instance's node. The backup contains everything acknowledged before it started;"
+                + " clients can keep working.")
+public final class BackupCommand implements Runnable {
+    private static final Duration BACKUP_MAX = Duration.ofHours(12);
+
+    private final ClusterConnector connector;
+
+    @Mixin
+    private HomeOption home = new HomeOption();
+
+    @Parameters(paramLabel = "DIR", description = "Directory for the backup; must be empty or not exist yet")
+    private Path directory = Path.of("");
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    /** Creates the command, which reaches the cluster through the given connector. */
+    public BackupCommand(ClusterConnector connector) {
+        this.connector = connector;
+    }
+
+    @Override
+    public void run() {
+        var target = directory.toAbsolutePath().normalize();
+        try (var session = connector.open(home.home())) {
+            var request = ClusterRequest.of(ClusterRequest.BACKUP).with(ClusterRequest.DIRECTORY, target.toString());
+            var made = session.client().callOwn(request, BACKUP_MAX, BackupMade::parse);
+            spec.commandLine()
+                    .getOut()
+                    .println("Backed up shard " + made.shard() + " to " + target + ", up to entry " + made.index()
+                            + " (state " + made.hash().substring(0, 16) + ")");
+        }
+    }
+}

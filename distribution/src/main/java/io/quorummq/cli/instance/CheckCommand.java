@@ -1,0 +1,90 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.cli.instance;
+
+import io.quorummq.cli.option.HomeOption;
+import io.quorummq.cli.option.PortOptions;
+import io.quorummq.cli.option.Version;
+import io.quorummq.cli.output.Errors;
+import io.quorummq.config.Home;
+import io.quorummq.config.Overrides;
+import io.quorummq.core.ConfigurationException;
+import io.quorummq.core.artemis.configuration.Finding;
+import io.quorummq.node.HomeCheck;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/**
+ * The {@code check} command, which validates the configuration of a QuorumMQ instance or of an Artemis instance that is
+ * to be migrated.
+ */
+@Command(
+        name = "check",
+        description = "Validate the configuration as 'run' does and report every error with its line number, without"
+                + " starting the node.",
+        mixinStandardHelpOptions = true,
+        versionProvider = Version.class,
+        footerHeading = "%n",
+        footer = "An Apache Artemis instance directory can also be checked. No files are modified.")
+public final class CheckCommand implements Callable<Integer> {
+    @Parameters(
+            paramLabel = "HOME",
+            arity = "0..1",
+            description = "Instance directory (default: $QUORUMMQ_HOME, otherwise ./quorummq-data)")
+    private @Nullable Path directory;
+
+    @Mixin
+    private PortOptions portOptions = new PortOptions();
+
+    @Option(
+            names = "-D",
+            paramLabel = "KEY=VALUE",
+            mapFallbackValue = "true",
+            description = "Set a property of broker.xml, as with 'run'")
+    private Map<String, String> properties = new LinkedHashMap<>();
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    @Override
+    public Integer call() {
+        var home = directory == null ? new HomeOption().home() : Home.at(directory);
+        var refused = overridden(home);
+        var check = new HomeCheck(home);
+        var findings = new LinkedHashSet<>(check.report());
+        refused.map(Finding::mistake).ifPresent(findings::add);
+        var out = spec.commandLine().getOut();
+        findings.forEach(out::println);
+        var count = findings.stream().filter(Finding::isMistake).count();
+        out.println(
+                count == 0
+                        ? "No errors: " + home.directory()
+                                + (check.isHome()
+                                        ? " can be started"
+                                        : " can be migrated with 'quorummq create --from'")
+                        : count + (count == 1 ? " error" : " errors") + " in " + home.directory());
+        return count == 0 ? 0 : Errors.USAGE;
+    }
+
+    /** Applies the command-line overrides and returns an error message if they are invalid for this instance. */
+    private Optional<String> overridden(Home home) {
+        try {
+            new Overrides(portOptions.ports(), System.getenv(), properties)
+                    .systemProperties(home)
+                    .forEach(System::setProperty);
+            return Optional.empty();
+        } catch (ConfigurationException e) {
+            return Optional.of(String.valueOf(e.getMessage()));
+        }
+    }
+}

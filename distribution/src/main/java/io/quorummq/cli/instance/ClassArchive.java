@@ -1,0 +1,66 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.cli.instance;
+
+import io.quorummq.config.Home;
+import io.quorummq.config.Installation;
+import io.quorummq.core.thread.DaemonThreads;
+import io.quorummq.core.thread.Unattended;
+import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Triggers the creation of the class-data archive, which halves startup time. The launcher script builds a missing
+ * archive in a separate process. A node requests this only after it has been ready long enough to finish its own
+ * startup work.
+ */
+final class ClassArchive {
+    private static final Logger LOG = LoggerFactory.getLogger(ClassArchive.class);
+    private static final Duration REST = Duration.ofMinutes(1);
+
+    private final Installation installation;
+    private final Home home;
+
+    ClassArchive(Installation installation, Home home) {
+        this.installation = installation;
+        this.home = home;
+    }
+
+    /** Schedules the build in the background. A failure to build the archive is harmless. */
+    void makeLater() {
+        ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(new DaemonThreads("class-archive"));
+        // The archive for CLI commands takes only a few seconds to build and is useful as soon as there is a node to
+        // call.
+        Unattended.after(timer, Duration.ZERO, () -> make(true));
+        Unattended.after(timer, REST, () -> make(false));
+        timer.shutdown();
+    }
+
+    /** Returns the launcher invocation that builds the archive. It does nothing if the archive already exists. */
+    ProcessBuilder maker(boolean isClientAlone) {
+        var launcher = installation.directory().resolve("bin").resolve("quorummq");
+        var maker = new ProcessBuilder(new ArrayList<>(List.of(launcher.toString(), "class-archive")));
+        if (isClientAlone) {
+            maker.command().add("--client");
+        }
+        maker.environment().put("QUORUMMQ_HOME", home.directory().toString());
+        return maker;
+    }
+
+    private void make(boolean isClientAlone) {
+        var maker = maker(isClientAlone).redirectOutput(Redirect.DISCARD).redirectError(Redirect.DISCARD);
+        maker.command().addAll(0, List.of("nice", "-n", "19"));
+        try {
+            var process = maker.start();
+            Runtime.getRuntime().addShutdownHook(new Thread(process::destroy, "end-class-archive"));
+        } catch (IOException | IllegalStateException e) {
+            LOG.debug("Failed to start building the class-data archive", e);
+        }
+    }
+}

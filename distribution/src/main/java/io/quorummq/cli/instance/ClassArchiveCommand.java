@@ -1,0 +1,37 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.cli.instance;
+
+import io.quorummq.cli.option.HomeOption;
+import io.quorummq.cli.option.Version;
+import io.quorummq.config.Installation;
+import java.io.IOException;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/**
+ * The {@code class-archive} command when it is given options. Without options, the launcher script handles it before
+ * any JVM starts.
+ */
+@Command(
+        name = "class-archive",
+        mixinStandardHelpOptions = true,
+        versionProvider = Version.class,
+        description = "Build the class-data archive, which halves startup time, and print its path.")
+public final class ClassArchiveCommand implements Callable<Integer> {
+    @Mixin
+    private HomeOption home = new HomeOption();
+
+    @Option(names = "--client", description = "Build only the smaller archive for commands that call a node")
+    private boolean isClientAlone;
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        return new ClassArchive(Installation.ofThisProcess(), home.home())
+                .maker(isClientAlone)
+                .inheritIO()
+                .start()
+                .waitFor();
+    }
+}

@@ -1,0 +1,168 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.cli.instance;
+
+import io.quorummq.cli.option.PortOptions;
+import io.quorummq.cli.option.Version;
+import io.quorummq.config.ArtemisInstance;
+import io.quorummq.config.ClusterMaker;
+import io.quorummq.config.ClusterPlan;
+import io.quorummq.config.FirstCredential;
+import io.quorummq.config.Home;
+import io.quorummq.config.Installation;
+import io.quorummq.config.ShellWord;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/**
+ * The {@code create} command, which creates a self-contained instance directory, or one for each node of a cluster.
+ * Each instance is configured, started and backed up separately.
+ */
+@Command(
+        name = "create",
+        description = "Create an instance directory (bin/ etc/ data/ log/ lib/) with a configuration and a"
+                + " credential. With --nodes or --node, create one below DIR for each node of a cluster.",
+        mixinStandardHelpOptions = true,
+        versionProvider = Version.class)
+public final class CreateCommand implements Runnable {
+    private final InstantSource clock;
+    private final SecureRandom random;
+
+    @Parameters(paramLabel = "DIR", description = "Directory to create; must be empty or not exist yet")
+    private Path directory = Path.of("");
+
+    @Option(
+            names = "--nodes",
+            paramLabel = "N",
+            description = "Create a cluster of N nodes on this machine in DIR/n1 and so on; the ports increase by"
+                    + " one from node to node")
+    private @Nullable Integer nodes;
+
+    @Option(
+            names = "--node",
+            paramLabel = "ID=HOST[:PORT]",
+            description = "ID and peer endpoint of a node on a separate machine; repeat for each node of the"
+                    + " cluster, then copy DIR/ID to that machine")
+    private List<String> machines = new ArrayList<>();
+
+    @Option(
+            names = "--from",
+            paramLabel = "INSTANCE",
+            description =
+                    "Migrate the configuration of this Apache Artemis instance directory, which is not" + " modified")
+    private @Nullable Path from;
+
+    @Mixin
+    private PortOptions portOptions = new PortOptions();
+
+    @Option(
+            names = "--tls",
+            description = "Use TLS certificates between the nodes; always enabled if a node is not on loopback")
+    private boolean isTls;
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    /**
+     * Creates the command. Certificates are valid from the clock's current time, and IDs and secrets are generated from
+     * the random source.
+     */
+    public CreateCommand(InstantSource clock, SecureRandom random) {
+        this.clock = clock;
+        this.random = random;
+    }
+
+    @Override
+    public void run() {
+        if (nodes != null && !machines.isEmpty()) {
+            throw new ParameterException(
+                    spec.commandLine(), "--nodes (one machine) and --node (separate machines) are mutually exclusive");
+        }
+        var instance = Optional.ofNullable(from).map(ArtemisInstance::new);
+        var maker = new ClusterMaker(Installation.ofThisProcess(), new FirstCredential(System.getenv(), random), clock);
+        var place = directory.toAbsolutePath().normalize();
+        var out = spec.commandLine().getOut();
+        var plan = plan();
+        var isOne = nodes == null && machines.isEmpty();
+        var homes = isOne ? List.of(maker.createOne(place, plan)) : maker.create(place, plan);
+        instance.ifPresent(old -> homes.forEach(old::copyTo));
+        var planned = List.copyOf(plan.nodes().values());
+        var options = IntStream.range(0, homes.size())
+                .mapToObj(i -> planned.get(i).ports().optionsFor(homes.get(i)))
+                .toList();
+        if (isOne) {
+            tell(out, homes.get(0), options.get(0));
+        } else {
+            tell(out, homes, options);
+        }
+        instance.ifPresent(old -> new MigrationReport(Home.at(old.directory()), homes.get(0))
+                .print(spec.commandLine().getErr()));
+        if (homes.size() % 2 == 0) {
+            warnOfEven(homes.size());
+        }
+    }
+
+    private void warnOfEven(int count) {
+        spec.commandLine()
+                .getErr()
+                .println("warning: a cluster of " + count + " nodes needs " + (count / 2 + 1)
+                        + " nodes to be available, so it tolerates "
+                        + (count == 2 ? "no node failure" : "no more failures than a cluster of " + (count - 1))
+                        + "; use " + (count + 1) + " nodes instead");
+    }
+
+    private ClusterPlan plan() {
+        var ports = portOptions.ports();
+        if (nodes == null && machines.isEmpty()) {
+            return ClusterPlan.ofOne(ports, isTls);
+        }
+        return nodes == null
+                ? ClusterPlan.onMachines(machines, ports, isTls)
+                : ClusterPlan.onThisMachine(nodes, ports, isTls);
+    }
+
+    private static void tell(PrintWriter out, Home home, String options) {
+        out.println("Created " + home.directory());
+        out.println("  configuration  " + home.brokerXml());
+        out.println("  credential     " + home.credentials());
+        tellOfKey(out, home);
+        out.println("Start it with");
+        out.println("  " + ShellWord.of(home.launcher()) + " run" + options);
+    }
+
+    private void tell(PrintWriter out, List<Home> homes, List<String> options) {
+        for (var home : homes) {
+            out.println("Created " + home.directory());
+        }
+        out.println("  credential     " + homes.get(0).credentials() + ", identical on all nodes");
+        tellOfKey(out, homes.get(0));
+        out.println(
+                machines.isEmpty()
+                        ? "Start all nodes with"
+                        : "Copy each directory to its machine, then start all nodes with");
+        for (var i = 0; i < homes.size(); i++) {
+            out.println("  " + ShellWord.of(homes.get(i).launcher()) + " run" + options.get(i));
+        }
+    }
+
+    private static void tellOfKey(PrintWriter out, Home home) {
+        var key = home.tls().resolve("ca.key");
+        if (Files.exists(key)) {
+            out.println("  authority      " + key + ", needed to add nodes: keep it safe");
+        }
+    }
+}

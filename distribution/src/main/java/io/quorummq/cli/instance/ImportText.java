@@ -1,0 +1,82 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.cli.instance;
+
+import io.quorummq.core.artemis.storage.survey.OldQueue;
+import io.quorummq.core.artemis.storage.survey.Survey;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/** Prints a summary of the data found in an old broker and of how the import treats it. */
+final class ImportText {
+    private static final int NAMES_MAX = 10;
+
+    private final Survey survey;
+    private final List<String> notTaken;
+
+    ImportText(Survey survey, List<String> notTaken) {
+        this.survey = survey;
+        this.notTaken = notTaken;
+    }
+
+    void print(PrintWriter out) {
+        row(out, "queues", count(OldQueue.Kind.QUEUE), "");
+        row(out, "subscriptions", count(OldQueue.Kind.SUBSCRIPTION), "");
+        row(out, "messages", messages(queue -> queue.kind() != OldQueue.Kind.INTERNAL), "");
+        row(out, "  on pages", survey.paged(), "");
+        row(out, "  large", survey.large(), "");
+        row(out, "  scheduled", survey.scheduled(), "");
+        row(out, "prepared", survey.prepared(), "transactions; completing them requires the permission manage");
+        row(out, "duplicate ids", survey.duplicateIds(), "");
+        survey.settings().forEach((kind, count) -> row(out, kind, count, remark(kind)));
+        notes().forEach(note -> out.println("Note: " + note));
+    }
+
+    private static String remark(String setting) {
+        return setting.equals(Survey.USERS)
+                ? "not usable here: create new ones with 'quorummq credential add'"
+                : "created at runtime; they take precedence over broker.xml";
+    }
+
+    private List<String> notes() {
+        var notes = new ArrayList<String>();
+        var unseen = names(queue -> queue.kind() == OldQueue.Kind.QUEUE && !queue.isForCmq());
+        if (!unseen.isEmpty()) {
+            notes.add("CMQ callers do not see " + unseen
+                    + ": their names are not valid in CMQ, or CMQ does not support their queue type. JMS and"
+                    + " AMQP clients can use them as before.");
+        }
+        var forwarded = messages(OldQueue::isForNeighbour);
+        if (forwarded > 0) {
+            notes.add(forwarded
+                    + " messages are waiting to be forwarded to other brokers of the old cluster and will remain"
+                    + " in " + names(queue -> queue.isForNeighbour() && queue.messages() > 0)
+                    + ": run the old cluster until they are forwarded, then import again.");
+        }
+        notTaken.forEach(left -> notes.add("not imported: " + left));
+        return notes;
+    }
+
+    private static void row(PrintWriter out, String what, long count, String remark) {
+        out.println("%-18s%,15d  %s".formatted(what, count, remark).stripTrailing());
+    }
+
+    private long count(OldQueue.Kind kind) {
+        return survey.queues().stream().filter(queue -> queue.kind() == kind).count();
+    }
+
+    private long messages(Predicate<OldQueue> which) {
+        return survey.queues().stream()
+                .filter(which)
+                .mapToLong(OldQueue::messages)
+                .sum();
+    }
+
+    private String names(Predicate<OldQueue> which) {
+        var names = survey.queues().stream().filter(which).map(OldQueue::name).toList();
+        var first = names.stream().limit(NAMES_MAX).collect(Collectors.joining(", "));
+        return names.size() > NAMES_MAX ? first + " and " + (names.size() - NAMES_MAX) + " more" : first;
+    }
+}

@@ -1,0 +1,72 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.cli.instance;
+
+import io.quorummq.config.ArtemisInstance;
+import io.quorummq.config.Home;
+import io.quorummq.config.ShellWord;
+import io.quorummq.core.artemis.configuration.Finding;
+import io.quorummq.core.file.FileFailure;
+import io.quorummq.node.HomeCheck;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Prints the findings of {@code check} for a migrated Artemis instance, plus any additional findings for the new
+ * instance.
+ */
+record MigrationReport(Home old, Home created) {
+    void print(PrintWriter out) {
+        var findings = findings();
+        findings.forEach(out::println);
+        if (findings.stream().anyMatch(Finding::isMistake)) {
+            out.println("Fix the errors in the new instance before you start it, and verify the result with"
+                    + " 'quorummq check " + ShellWord.of(created.directory()) + "'");
+        }
+    }
+
+    /**
+     * Collects the findings with a class loader for the instance's plugins, which are not on this process's class path.
+     */
+    private List<Finding> findings() {
+        var thread = Thread.currentThread();
+        var previous = thread.getContextClassLoader();
+        try (var plugins = new URLClassLoader(jars(), previous)) {
+            thread.setContextClassLoader(plugins);
+            return compare();
+        } catch (IOException e) {
+            return List.of(Finding.warning("the configuration was not checked: " + FileFailure.text(e)));
+        } finally {
+            thread.setContextClassLoader(previous);
+        }
+    }
+
+    private List<Finding> compare() {
+        var findings = new ArrayList<>(new HomeCheck(old).report());
+        var known = findings.stream().map(finding -> relative(finding, old)).toList();
+        new HomeCheck(created)
+                .report().stream()
+                        .filter(finding -> !known.contains(relative(finding, created)))
+                        .forEach(findings::add);
+        findings.addAll(ArtemisInstance.filesOutside(created));
+        return findings;
+    }
+
+    private static String relative(Finding finding, Home home) {
+        return finding.text().replace(home.directory().toString(), "");
+    }
+
+    private URL[] jars() throws IOException {
+        var jars = new ArrayList<URL>();
+        try (var files = Files.newDirectoryStream(created.lib(), "*.jar")) {
+            for (var file : files) {
+                jars.add(file.toUri().toURL());
+            }
+        }
+        return jars.toArray(URL[]::new);
+    }
+}

@@ -1,0 +1,139 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.cli.instance;
+
+import io.quorummq.cli.logging.Logging;
+import io.quorummq.cli.option.HomeOption;
+import io.quorummq.cli.option.PortOptions;
+import io.quorummq.cli.option.Version;
+import io.quorummq.config.FirstCredential;
+import io.quorummq.config.Home;
+import io.quorummq.config.HomeMaker;
+import io.quorummq.config.Installation;
+import io.quorummq.config.Overrides;
+import io.quorummq.core.credential.Credential;
+import io.quorummq.node.Node;
+import io.quorummq.process.Progress;
+import java.io.PrintWriter;
+import java.security.SecureRandom;
+import java.time.InstantSource;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** The {@code run} command, which runs a node in the foreground until it receives a stop signal. */
+@Command(
+        name = "run",
+        description = "Run one node in the foreground; SIGTERM or Ctrl-C stops it cleanly.",
+        mixinStandardHelpOptions = true,
+        versionProvider = Version.class,
+        footerHeading = "%n",
+        footer = {
+            "Missing files are created: the configuration in etc/, a credential (from" + " QUORUMMQ_SECRET_ID and",
+            "QUORUMMQ_SECRET_KEY if set, otherwise generated), data/ and log/."
+        })
+public final class RunCommand implements Runnable {
+    private static final int LOOK_MILLIS = 20;
+
+    private final InstantSource clock;
+    private final SecureRandom random;
+
+    @Mixin
+    private HomeOption home = new HomeOption();
+
+    @Mixin
+    private PortOptions portOptions = new PortOptions();
+
+    @Option(
+            names = "-D",
+            paramLabel = "KEY=VALUE",
+            mapFallbackValue = "true",
+            description = "Set a property of broker.xml, for example -Dquorummq.host=0.0.0.0")
+    private Map<String, String> properties = new LinkedHashMap<>();
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    private volatile @Nullable Node node;
+    /** The credential that this start created for a new instance, if any. */
+    private @Nullable Credential firstCredential;
+
+    /** Creates the command with the node's clock and the random source for its secrets. */
+    public RunCommand(InstantSource clock, SecureRandom random) {
+        this.clock = clock;
+        this.random = random;
+    }
+
+    @Override
+    public void run() {
+        var begun = System.nanoTime();
+        var directory = home.home();
+        var out = spec.commandLine().getOut();
+        tell(out, "starting in " + directory.directory());
+        var stop = new CleanStop(out);
+        stop.arm();
+        var progress = Progress.every(Progress.PERIOD, () -> state(begun), line -> tell(out, line));
+        Banner banner;
+        try {
+            var node = started(directory);
+            stop.started(node);
+            banner = new Banner(node, directory, clock, random);
+            banner.print(out, firstCredential);
+            out.flush();
+            if (!node.isReady()) {
+                tell(out, "waiting for other nodes to elect a leader");
+            }
+            while (!node.isReady()) {
+                if (stop.await(LOOK_MILLIS)) {
+                    return;
+                }
+            }
+        } catch (RuntimeException | Error e) {
+            stop.disarm();
+            throw e;
+        } finally {
+            progress.close();
+        }
+        tell(out, "listening at " + banner.addresses());
+        tell(
+                out,
+                "ready in " + millisSince(begun) + " ms (process "
+                        + ProcessHandle.current().pid() + ")");
+        new ClassArchive(Installation.ofThisProcess(), directory).makeLater();
+        stop.await(Long.MAX_VALUE);
+    }
+
+    private Node started(Home directory) {
+        var maker = new HomeMaker(Installation.ofThisProcess(), new FirstCredential(System.getenv(), random));
+        maker.complete(directory);
+        new Overrides(portOptions.ports(), System.getenv(), properties)
+                .systemProperties(directory)
+                .forEach(System::setProperty);
+        Logging.of(directory);
+        firstCredential = maker.addFirstCredential(directory).orElse(null);
+        var made = Node.standalone(directory, clock, random);
+        node = made;
+        made.start();
+        return made;
+    }
+
+    private String state(long begun) {
+        var made = node;
+        return "starting for " + millisSince(begun) / 1000 + " s: "
+                + (made == null ? "reading the configuration" : made.startState());
+    }
+
+    private static long millisSince(long begun) {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun);
+    }
+
+    private static void tell(PrintWriter out, String line) {
+        out.println(line);
+        out.flush();
+    }
+}

@@ -1,0 +1,22 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.cli.logging;
+
+import io.quorummq.core.memory.MemoryAlarm;
+import org.apache.logging.log4j.core.LogEvent;
+import org.apache.logging.log4j.core.config.Configuration;
+import org.apache.logging.log4j.core.filter.AbstractFilter;
+
+/** Suppresses the warning that Artemis logs for every request that the memory alarm rejects. The alarm logs its own state. */
+final class MemoryAlarmFilter extends AbstractFilter {
+    static void addTo(Configuration configuration) {
+        Logging.addFilter(configuration, "org.apache.activemq.artemis", new MemoryAlarmFilter());
+    }
+
+    @Override
+    public Result filter(LogEvent event) {
+        var thrown = event.getThrown();
+        return thrown != null && String.valueOf(thrown.getMessage()).contains(MemoryAlarm.REASON_PREFIX)
+                ? Result.DENY
+                : Result.NEUTRAL;
+    }
+}

@@ -1,0 +1,30 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.cli.option;
+
+import io.quorummq.config.Home;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/**
+ * Selects the instance directory for a command: from the option, or else from the environment, or else the default
+ * directory that {@code run} creates.
+ */
+public final class HomeOption {
+    @Option(
+            names = "--home",
+            paramLabel = "DIR",
+            description = "Instance directory of the node (default: $QUORUMMQ_HOME, otherwise ./quorummq-data)")
+    private @Nullable Path directory;
+
+    public Home home() {
+        if (directory != null) {
+            return Home.at(directory);
+        }
+        var fromEnvironment = System.getenv("QUORUMMQ_HOME");
+        return Home.at(
+                fromEnvironment == null || fromEnvironment.isBlank()
+                        ? Path.of("quorummq-data")
+                        : Path.of(fromEnvironment));
+    }
+}

@@ -1,0 +1,51 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.cli.output;
+
+import io.quorummq.replication.identity.Pause;
+import java.time.Duration;
+import java.util.HexFormat;
+
+/**
+ * The terminal that a command writes to, together with the means to pause between updates.
+ *
+ * @param isPresent whether the output goes to an interactive terminal rather than to a pipe or a file
+ */
+public record Terminal(boolean isPresent, Pause pause) {
+    public static final String CLEAR_SCREEN = "\033[H\033[2J";
+    public static final String CLEAR_LINE = "\r\033[K";
+
+    // The launcher selects the console implementation that is null when there is no terminal.
+    @SuppressWarnings("SystemConsoleNull")
+    public static Terminal ofThisProcess() {
+        return new Terminal(System.console() != null, Pause.real());
+    }
+
+    /**
+     * Escapes newlines and control characters. Names and bodies come from clients, so they must not be able to send
+     * commands to the terminal.
+     */
+    public static String printable(Object value) {
+        var text = value.toString();
+        var shown = new StringBuilder(text.length());
+        for (var i = 0; i < text.length(); i++) {
+            var c = text.charAt(i);
+            if (c == '\n') {
+                shown.append("\\n");
+            } else if (Character.isISOControl(c) || Character.getType(c) == Character.FORMAT) {
+                shown.append("\\u").append(HexFormat.of().toHexDigits(c));
+            } else {
+                shown.append(c);
+            }
+        }
+        return shown.toString();
+    }
+
+    public void await(Duration time) {
+        try {
+            pause.of(time);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("interrupted", e);
+        }
+    }
+}

@@ -1,0 +1,119 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.cli.queue;
+
+import io.quorummq.cli.client.CmqCommands;
+import io.quorummq.cli.option.Positive;
+import io.quorummq.cli.output.Consent;
+import io.quorummq.cli.output.JsonOut;
+import io.quorummq.cli.output.Terminal;
+import io.quorummq.cmqclient.Row;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+
+/**
+ * The options of {@code queue move|redrive|purge}, which select the messages to remove from a queue and limit the rate.
+ */
+final class MoveOptions {
+    @Mixin
+    private SelectionOptions selection = new SelectionOptions();
+
+    @Option(names = "--max", paramLabel = "N", converter = Positive.class, description = "Maximum number of messages")
+    private int max;
+
+    @Option(
+            names = "--rate",
+            paramLabel = "N",
+            converter = Positive.class,
+            description = "Messages per second, up to 100000 (default: 1000)")
+    private int rate;
+
+    @Option(names = "--no-wait", description = "Print the ID of the move and exit without waiting; see 'queue moves'")
+    private boolean isDetached;
+
+    @Option(names = "--json", description = "Print the result as a JSON object")
+    private boolean isJson;
+
+    /**
+     * Moves the selected messages.
+     *
+     * @param target the target queue; null to redrive each dead letter to its source queue
+     */
+    int move(CmqCommands commands, CommandSpec spec, String queue, @Nullable String target) {
+        var parameters = selection.of(queue);
+        if (target != null) {
+            parameters.put("targetQueue", target);
+        }
+        return run(commands, spec, "MoveMessages", parameters);
+    }
+
+    int purge(CmqCommands commands, CommandSpec spec, String queue, Consent consent) {
+        var isAll = selection.isAll() && max == 0;
+        if (!consent.to("delete " + (isAll ? "all" : "the selected") + " messages of " + Terminal.printable(queue)
+                        + "?")
+                .orElse(true)) {
+            throw new IllegalStateException("nothing was deleted");
+        }
+        if (!isAll || rate > 0 || isDetached) {
+            return run(commands, spec, "DiscardMessages", selection.of(queue));
+        }
+        return commands.run(spec, (client, out) -> {
+            var purged = client.answer("PurgeQueue", Map.of("queueName", queue));
+            if (isJson) {
+                JsonOut.print(out, purged.members());
+            } else {
+                out.println(purged.number("msgCount") + " deleted");
+            }
+        });
+    }
+
+    private int run(CmqCommands commands, CommandSpec spec, String action, Map<String, String> parameters) {
+        if (max > 0) {
+            parameters.put("maxMessages", Integer.toString(max));
+        }
+        if (rate > 0) {
+            parameters.put("rate", Integer.toString(rate));
+        }
+        return commands.run(spec, (client, out) -> {
+            var begun = client.answer(action, parameters);
+            var move = isDetached
+                    ? begun
+                    : new MoveProgress(
+                                    client,
+                                    commands.terminal(),
+                                    spec.commandLine().getErr())
+                            .awaitEnd(begun);
+            if (isJson) {
+                JsonOut.print(out, move.members());
+            } else {
+                out.println(isDetached ? move.text("moveId") : MoveProgress.counts(move));
+            }
+            out.flush();
+            if (!isDetached) {
+                requireWhole(move);
+            }
+        });
+    }
+
+    private void requireWhole(Row move) {
+        var name = "move " + move.text("moveId");
+        var missing = Math.min(selection.ids().size(), max == 0 ? Integer.MAX_VALUE : max) - move.number("moved");
+        if (move.text("state").equals("cancelled")) {
+            throw new IllegalStateException(name + " was canceled");
+        }
+        if (!move.text("state").equals("done")) {
+            throw new IllegalStateException(name + " failed: " + move.text("problem"));
+        }
+        if (move.number("skipped") > 0) {
+            throw new IllegalStateException(
+                    move.number("skipped") + " could not be moved; last error: " + move.text("problem"));
+        }
+        if (missing > 0) {
+            throw new IllegalStateException(
+                    missing + " of the messages given by --id could not be found among the visible messages of "
+                            + move.text("queueName"));
+        }
+    }
+}

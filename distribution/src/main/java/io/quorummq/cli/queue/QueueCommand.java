@@ -1,0 +1,269 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.cli.queue;
+
+import io.quorummq.cli.client.AttributeText;
+import io.quorummq.cli.client.CmqCommands;
+import io.quorummq.cli.client.ListOptions;
+import io.quorummq.cli.option.NotBlank;
+import io.quorummq.cli.option.PointInTime;
+import io.quorummq.cli.output.Consent;
+import io.quorummq.cli.output.JsonOut;
+import io.quorummq.cli.output.Report;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** The {@code queue} commands, which manage the queues and messages of a running node. */
+@Command(
+        name = "queue",
+        addMethodSubcommands = false,
+        mixinStandardHelpOptions = true,
+        description = "List and change queues of a running node; browse, move and purge their messages.")
+public final class QueueCommand implements Runnable {
+    private static final String ATTRIBUTES =
+            "Attributes by their CMQ names, case-insensitive: maxMsgHeapNum, pollingWaitSeconds,"
+                    + " visibilityTimeout, maxMsgSize, msgRetentionSeconds, rewindSeconds, trace,"
+                    + " deadLetterPolicy; the value none removes an attribute";
+
+    @Mixin
+    private CmqCommands commands;
+
+    @Spec
+    @SuppressWarnings("NullAway.Init") // Injected by picocli before any command runs.
+    private CommandSpec spec;
+
+    private final Consent consent;
+
+    /** Creates the command with the options that all its subcommands share. */
+    public QueueCommand(CmqCommands commands) {
+        this(commands, Consent.ofTerminal());
+    }
+
+    public QueueCommand(CmqCommands commands, Consent consent) {
+        this.commands = commands;
+        this.consent = consent;
+    }
+
+    @Override
+    public void run() {
+        throw new ParameterException(
+                spec.commandLine(),
+                "missing subcommand for queue: list, show, create, set, delete, clear, rewind, browse,"
+                        + " consumers, dead-letters, move, redrive, purge, moves or cancel");
+    }
+
+    @Command(
+            name = "list",
+            mixinStandardHelpOptions = true,
+            description = "List queues with their message counts. If the output is piped, print only their names.")
+    int list(
+            @Parameters(
+                            arity = "0..1",
+                            paramLabel = "WORD",
+                            description = "Show only queues whose name contains this text")
+                    @Nullable
+                    String word,
+            @Option(
+                            names = "--sort",
+                            paramLabel = "BY",
+                            defaultValue = "name",
+                            description = "Sort by name (default), or in descending order by messages,"
+                                    + " oldest, consumers or deadLettered")
+                    String sort,
+            @Mixin ListOptions list) {
+        return list.print(commands, spec, Report.QUEUES, Map.of("searchWord", word == null ? "" : word, "sort", sort));
+    }
+
+    @Command(
+            name = "show",
+            mixinStandardHelpOptions = true,
+            description = "Show a queue's attributes and counts, and when its next delayed message is due.")
+    int show(
+            @Parameters(paramLabel = "QUEUE", description = "Queue name") String queue,
+            @Option(names = "--json", description = "Print a JSON object") boolean json) {
+        return commands.run(spec, (client, out) -> {
+            var description = new NamedQueue(client, queue).describe();
+            if (json) {
+                JsonOut.print(out, description.members());
+            } else {
+                var members = new LinkedHashMap<>(description.members());
+                members.remove("unlimited");
+                AttributeText.print(out, members, description::isUnlimited);
+                description
+                        .nextDelayed()
+                        .ifPresent(due -> out.println("next delayed message " + commands.until(due) + ", at " + due));
+            }
+        });
+    }
+
+    @Command(name = "create", mixinStandardHelpOptions = true, description = "Create a queue and print its ID.")
+    int create(
+            @Parameters(index = "0", paramLabel = "QUEUE", description = "Queue name") String queue,
+            @Parameters(index = "1..*", arity = "0..*", paramLabel = "NAME=VALUE", description = ATTRIBUTES) @Nullable
+                    List<String> attributes) {
+        var known = QueueAttributeNames.parse(
+                spec.subcommands().getOrDefault("create", spec.commandLine()),
+                attributes == null ? List.of() : attributes);
+        return commands.run(
+                spec,
+                (client, out) -> out.println(client.createQueue(queue, known).join()));
+    }
+
+    @Command(name = "set", mixinStandardHelpOptions = true, description = "Change attributes of a queue.")
+    int set(
+            @Parameters(index = "0", paramLabel = "QUEUE", description = "Queue name") String queue,
+            @Parameters(index = "1..*", arity = "0..*", paramLabel = "NAME=VALUE", description = ATTRIBUTES) @Nullable
+                    List<String> attributes,
+            @Option(
+                            names = "--no-limits",
+                            description = "Remove the limits maxMsgHeapNum, maxMsgSize and"
+                                    + " msgRetentionSeconds, except those given a value")
+                    boolean noLimits,
+            @Option(
+                            names = "--yes",
+                            description =
+                                    "Do not ask for confirmation if the new attributes would expire existing messages")
+                    boolean yes) {
+        var changes = QueueAttributeNames.parseChanges(
+                spec.subcommands().getOrDefault("set", spec.commandLine()),
+                attributes == null ? List.of() : attributes,
+                noLimits);
+        return commands.run(spec, (client, out) -> {
+            if (!yes) {
+                new AgeCheck(consent)
+                        .check(client, queue, changes, spec.commandLine().getErr());
+            }
+            client.setQueueAttributes(queue, changes).join();
+        });
+    }
+
+    @Command(name = "delete", mixinStandardHelpOptions = true, description = "Delete a queue and its messages.")
+    int delete(@Parameters(paramLabel = "QUEUE", description = "Queue name") String queue) {
+        return commands.run(spec, (client, out) -> new NamedQueue(client, queue).delete());
+    }
+
+    @Command(
+            name = "rewind",
+            mixinStandardHelpOptions = true,
+            description = "Redeliver the messages produced since a given time, even if they have been consumed.")
+    int rewind(
+            @Parameters(
+                            paramLabel = "QUEUE",
+                            description = "Queue name; the queue retains consumed messages for its rewindSeconds")
+                    String queue,
+            @Option(names = "--to", required = true, paramLabel = "TIME", description = PointInTime.FORMS) String time,
+            @Option(
+                            names = "--dry-run",
+                            description = "Show which messages would be redelivered and the queue's consumers,"
+                                    + " without rewinding")
+                    boolean isDry) {
+        var at = commands.time(spec.subcommands().getOrDefault("rewind", spec.commandLine()), "--to", time);
+        return commands.run(spec, (client, out) -> RewindText.print(out, client, queue, at, isDry));
+    }
+
+    @Command(name = "clear", mixinStandardHelpOptions = true, description = "Delete a queue's messages.")
+    int clear(@Parameters(paramLabel = "QUEUE", description = "Queue name") String queue) {
+        return commands.run(spec, (client, out) -> new NamedQueue(client, queue).clear());
+    }
+
+    @Command(
+            name = "browse",
+            mixinStandardHelpOptions = true,
+            description = "Show messages of a queue without consuming them.")
+    int browse(
+            @Parameters(index = "0", paramLabel = "QUEUE", description = "Queue name") String queue,
+            @Mixin BrowseOptions browse) {
+        return commands.run(spec, (client, out) -> browse.print(client, queue, spec.commandLine()));
+    }
+
+    @Command(
+            name = "consumers",
+            mixinStandardHelpOptions = true,
+            description = "List a queue's consumers that use JMS, AMQP and other messaging protocols.")
+    int consumers(
+            @Parameters(index = "0", paramLabel = "QUEUE", description = "Queue name") String queue,
+            @Mixin ListOptions list) {
+        return list.print(commands, spec, Report.CONSUMERS, Map.of("queueName", queue));
+    }
+
+    @Command(
+            name = "dead-letters",
+            mixinStandardHelpOptions = true,
+            description = "List dead letters grouped by current queue, source queue and reason.")
+    int deadLetters(
+            @Parameters(
+                            arity = "0..1",
+                            paramLabel = "WORD",
+                            description = "Show only entries whose queue, source or reason contains this text")
+                    @Nullable
+                    String word,
+            @Mixin ListOptions list) {
+        return list.search(commands, spec, Report.DEAD_LETTERS, word);
+    }
+
+    @Command(
+            name = "move",
+            mixinStandardHelpOptions = true,
+            description = "Move visible messages to another queue, each exactly once.")
+    int move(
+            @Parameters(index = "0", paramLabel = "QUEUE", description = "Source queue") String queue,
+            @Parameters(index = "1", paramLabel = "TARGET", converter = NotBlank.class, description = "Target queue")
+                    String target,
+            @Mixin MoveOptions options) {
+        return options.move(commands, spec, queue, target);
+    }
+
+    @Command(
+            name = "redrive",
+            mixinStandardHelpOptions = true,
+            description = "Move dead letters back to their source queues, each exactly once.")
+    int redrive(
+            @Parameters(index = "0", paramLabel = "QUEUE", description = "Dead-letter queue, such as DLQ") String queue,
+            @Mixin MoveOptions options) {
+        return options.move(commands, spec, queue, null);
+    }
+
+    @Command(
+            name = "purge",
+            mixinStandardHelpOptions = true,
+            description = "Delete all messages of a queue, or selected visible messages, and print how many were"
+                    + " deleted.")
+    int purge(
+            @Parameters(index = "0", paramLabel = "QUEUE", description = "Queue name") String queue,
+            @Option(names = "--yes", description = "Do not ask for confirmation") boolean yes,
+            @Mixin MoveOptions options) {
+        return options.purge(commands, spec, queue, yes ? question -> Optional.of(true) : consent);
+    }
+
+    @Command(name = "moves", mixinStandardHelpOptions = true, description = "List running and recently finished moves.")
+    int moves(
+            @Parameters(
+                            arity = "0..1",
+                            paramLabel = "WORD",
+                            description = "Show only moves whose queue name contains this text")
+                    @Nullable
+                    String word,
+            @Mixin ListOptions list) {
+        return list.search(commands, spec, Report.MOVES, word);
+    }
+
+    @Command(
+            name = "cancel",
+            mixinStandardHelpOptions = true,
+            description = "Cancel a move. Messages that were already moved are not moved back.")
+    int cancel(@Parameters(paramLabel = "MOVE", description = "ID of the move, as listed by 'queue moves'") String id) {
+        return commands.run(spec, (client, out) -> {
+            var move = client.answer("CancelMove", Map.of("moveId", id));
+            out.println(move.text("state") + ": " + MoveProgress.counts(move));
+        });
+    }
+}

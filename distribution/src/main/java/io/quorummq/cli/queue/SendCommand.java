@@ -1,0 +1,67 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.cli.queue;
+
+import io.quorummq.cli.client.CmqCommands;
+import io.quorummq.cli.option.PipedBody;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** The {@code send} command, which sends one message to a queue of a running node and prints its ID. */
+@Command(
+        name = "send",
+        mixinStandardHelpOptions = true,
+        description = "Send a message to a queue of a running node and print its ID.")
+public final class SendCommand implements Callable<Integer> {
+    private final PipedBody piped;
+
+    @Mixin
+    private CmqCommands commands;
+
+    @Spec
+    @SuppressWarnings("NullAway.Init") // Injected by picocli before the command runs.
+    private CommandSpec spec;
+
+    @Parameters(index = "0", paramLabel = "QUEUE", description = "Queue name")
+    private String queue = "";
+
+    @Parameters(
+            index = "1",
+            arity = "0..1",
+            paramLabel = "BODY",
+            defaultValue = PipedBody.NAME,
+            description = "Message body; - or omitted: read it from standard input, without its trailing newline")
+    private String body = PipedBody.NAME;
+
+    @Option(
+            names = "--delay",
+            paramLabel = "SECONDS",
+            defaultValue = "0",
+            description = "Seconds until the message can be received")
+    private long delaySeconds;
+
+    @Option(names = "--exact", description = "Send standard input unchanged, including its trailing newline")
+    private boolean exact;
+
+    /** Creates the command, which reads the body from the input if none is given as an argument. */
+    public SendCommand(CmqCommands commands, InputStream input) {
+        this.commands = commands;
+        this.piped = new PipedBody(input);
+    }
+
+    @Override
+    public Integer call() throws IOException {
+        var text = PipedBody.NAME.equals(body) ? piped.read(spec, exact) : body;
+        return commands.run(
+                spec,
+                (client, out) ->
+                        out.println(new NamedQueue(client, queue).send(text, Duration.ofSeconds(delaySeconds))));
+    }
+}

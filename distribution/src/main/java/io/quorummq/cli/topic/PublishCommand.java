@@ -1,0 +1,91 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.cli.topic;
+
+import io.quorummq.cli.client.CmqCommands;
+import io.quorummq.cli.option.PipedBody;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.HashMap;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/**
+ * The {@code publish} command, which publishes messages to all matching subscriptions of a topic and prints their IDs.
+ */
+@Command(
+        name = "publish",
+        mixinStandardHelpOptions = true,
+        description = "Publish messages atomically to a topic of a running node and print their IDs.")
+public final class PublishCommand implements Callable<Integer> {
+    private final PipedBody piped;
+
+    @Mixin
+    private CmqCommands commands;
+
+    @Spec
+    @SuppressWarnings("NullAway.Init") // Injected by picocli before the command runs.
+    private CommandSpec spec;
+
+    @Parameters(index = "0", paramLabel = "TOPIC", description = "Topic name")
+    private String topic = "";
+
+    @Parameters(
+            index = "1..*",
+            arity = "0..*",
+            paramLabel = "BODY",
+            description = "Message bodies, up to 16; - or omitted: read one from standard input, without its"
+                    + " trailing newline")
+    private List<String> bodies = List.of(PipedBody.NAME);
+
+    @Option(
+            names = "--tag",
+            split = ",",
+            paramLabel = "TAG",
+            description = "Message tag, up to five; subscriptions that filter only on other tags do not receive the"
+                    + " messages")
+    private List<String> tags = List.of();
+
+    @Option(
+            names = "--routing-key",
+            paramLabel = "KEY",
+            description = "Dot-separated routing key, for topics that filter by routing key")
+    private @Nullable String routingKey;
+
+    @Option(names = "--exact", description = "Publish standard input unchanged, including its trailing newline")
+    private boolean exact;
+
+    /** Creates the command, which reads a body from the input if none is given as an argument. */
+    public PublishCommand(CmqCommands commands, InputStream input) {
+        this.commands = commands;
+        this.piped = new PipedBody(input);
+    }
+
+    @Override
+    public Integer call() throws IOException {
+        var parameters = new HashMap<String, String>();
+        parameters.put("topicName", topic);
+        if (routingKey != null) {
+            parameters.put("routingKey", routingKey);
+        }
+        for (var i = 0; i < tags.size(); i++) {
+            parameters.put("msgTag." + (i + 1), tags.get(i));
+        }
+        for (var i = 0; i < bodies.size(); i++) {
+            var body = bodies.get(i);
+            parameters.put("msgBody." + (i + 1), PipedBody.NAME.equals(body) ? piped.read(spec, exact) : body);
+        }
+        return commands.run(
+                spec,
+                (client, out) -> client.call("BatchPublishMessage", parameters)
+                        .join()
+                        .objects("msgList")
+                        .forEach(message -> out.println(message.get("msgId"))));
+    }
+}

@@ -1,0 +1,208 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.cli.topic;
+
+import io.quorummq.cli.client.AttributeText;
+import io.quorummq.cli.client.AttributeWords;
+import io.quorummq.cli.client.CmqCommands;
+import io.quorummq.cli.output.JsonOut;
+import io.quorummq.cmqclient.Listing;
+import io.quorummq.cmqclient.Row;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/**
+ * The {@code subscription list|show|create|set|delete} commands, which manage the topic subscriptions of a running
+ * node.
+ */
+@Command(
+        name = "subscription",
+        addMethodSubcommands = false,
+        mixinStandardHelpOptions = true,
+        description = "List, show, create, change and delete subscriptions to topics of a running node.")
+public final class SubscriptionCommand implements Runnable {
+
+    private static final List<String> LISTS = List.of("filterTag", "bindingKey");
+    private static final List<String> OF_ENDPOINTS =
+            List.of("notifyStrategy", "notifyContentFormat", "deadLetterQueueName", "signatureKey", "ordered");
+    private static final AttributeWords NEW = new AttributeWords("a subscription", OF_ENDPOINTS, LISTS);
+    private static final AttributeWords CHANGED = new AttributeWords(
+            "a subscription",
+            Stream.concat(Stream.of("endpoint"), OF_ENDPOINTS.stream()).toList(),
+            LISTS);
+    private static final String ATTRIBUTES =
+            "Message filter: filterTag or bindingKey, up to five times. For an HTTP endpoint also:"
+                    + " notifyStrategy (EXPONENTIAL_DECAY_RETRY, BACKOFF_RETRY), notifyContentFormat (JSON,"
+                    + " SIMPLIFIED, CLOUDEVENTS_BINARY, CLOUDEVENTS_STRUCTURED), deadLetterQueueName and"
+                    + " signatureKey (none removes either), and ordered (1 makes each message wait for the"
+                    + " previous one)";
+
+    @Mixin
+    private CmqCommands commands;
+
+    @Spec
+    @SuppressWarnings("NullAway.Init") // Injected by picocli before any command runs.
+    private CommandSpec spec;
+
+    /** Creates the command with the options that all its subcommands share. */
+    public SubscriptionCommand(CmqCommands commands) {
+        this.commands = commands;
+    }
+
+    @Override
+    public void run() {
+        throw new ParameterException(
+                spec.commandLine(), "missing subcommand for subscription: list, show, create, set or delete");
+    }
+
+    @Command(
+            name = "list",
+            mixinStandardHelpOptions = true,
+            description = "List the subscriptions of a topic and their endpoints.")
+    int list(
+            @Parameters(index = "0", paramLabel = "TOPIC", description = "Topic name") String topic,
+            @Parameters(
+                            index = "1",
+                            arity = "0..1",
+                            paramLabel = "WORD",
+                            description = "Show only subscriptions whose name contains this text")
+                    @Nullable
+                    String word,
+            @Option(names = "--json", description = "Print a JSON array") boolean json) {
+        return commands.run(spec, (client, out) -> {
+            var subscriptions = Listing.SUBSCRIPTIONS
+                    .all(client, Map.of("topicName", topic, "searchWord", word == null ? "" : word))
+                    .stream()
+                    .map(Row::members)
+                    .toList();
+            if (json) {
+                JsonOut.print(out, subscriptions);
+            } else {
+                subscriptions.forEach(subscription ->
+                        out.printf("%-20s %s%n", subscription.get("subscriptionName"), subscription.get("endpoint")));
+            }
+        });
+    }
+
+    @Command(
+            name = "show",
+            mixinStandardHelpOptions = true,
+            description = "Show a subscription's attributes and the number of messages not yet pushed.")
+    int show(
+            @Parameters(index = "0", paramLabel = "TOPIC", description = "Topic name") String topic,
+            @Parameters(index = "1", paramLabel = "SUBSCRIPTION", description = "Subscription name")
+                    String subscription,
+            @Option(names = "--json", description = "Print a JSON object") boolean json) {
+        return commands.run(spec, (client, out) -> {
+            var members = new LinkedHashMap<>(client.call("GetSubscriptionAttributes", named(topic, subscription))
+                    .join()
+                    .members());
+            if (json) {
+                JsonOut.print(out, members);
+            } else {
+                // CMQ returns the tags under two names, so drop one of them.
+                members.remove("filterTags");
+                AttributeText.print(out, members, name -> false);
+            }
+        });
+    }
+
+    @Command(
+            name = "create",
+            mixinStandardHelpOptions = true,
+            description = "Subscribe a queue or an HTTP endpoint to a topic, and print the subscription's ID.")
+    int create(
+            @Parameters(index = "0", paramLabel = "TOPIC", description = "Topic name") String topic,
+            @Parameters(index = "1", paramLabel = "SUBSCRIPTION", description = "Subscription name")
+                    String subscription,
+            @Parameters(
+                            index = "2",
+                            paramLabel = "ENDPOINT",
+                            description = "Queue name, or a URL that starts with http:// or https://")
+                    String endpoint,
+            @Parameters(index = "3..*", arity = "0..*", paramLabel = "NAME=VALUE", description = ATTRIBUTES) @Nullable
+                    List<String> attributes) {
+        var parameters = named(topic, subscription);
+        parameters.putAll(NEW.parse(
+                spec.subcommands().getOrDefault("create", spec.commandLine()),
+                attributes == null ? List.of() : attributes));
+        parameters.put("endpoint", endpoint);
+        parameters.put("protocol", endpoint.contains(":") ? "http" : "queue");
+        return commands.run(
+                spec,
+                (client, out) ->
+                        out.println(client.call("Subscribe", parameters).join().text("subscriptionId")));
+    }
+
+    @Command(
+            name = "set",
+            mixinStandardHelpOptions = true,
+            description =
+                    "Change attributes of a subscription. The changes also apply to messages not yet" + " pushed.")
+    int set(
+            @Parameters(index = "0", paramLabel = "TOPIC", description = "Topic name") String topic,
+            @Parameters(index = "1", paramLabel = "SUBSCRIPTION", description = "Subscription name")
+                    String subscription,
+            @Parameters(
+                            index = "2..*",
+                            arity = "0..*",
+                            paramLabel = "NAME=VALUE",
+                            description = "endpoint; " + ATTRIBUTES)
+                    @Nullable
+                    List<String> attributes,
+            @Option(
+                            names = "--no-tags",
+                            description = "Remove all filter tags, so that the subscription receives every message")
+                    boolean noTags) {
+        var command = spec.subcommands().getOrDefault("set", spec.commandLine());
+        var changes = CHANGED.parse(command, attributes == null ? List.of() : attributes);
+        if (changes.isEmpty() && !noTags) {
+            throw new ParameterException(command, "Missing required parameter: 'NAME=VALUE'");
+        }
+        if (noTags && changes.keySet().stream().anyMatch(name -> name.startsWith("filterTag."))) {
+            throw new ParameterException(command, "--no-tags and filterTag are mutually exclusive");
+        }
+        return commands.run(spec, (client, out) -> {
+            var parameters = named(topic, subscription);
+            if (!changes.isEmpty()) {
+                parameters.putAll(changes);
+                client.call("SetSubscriptionAttributes", parameters).join();
+            }
+            if (noTags) {
+                client.call("ClearSubscriptionFilterTags", named(topic, subscription))
+                        .join();
+            }
+        });
+    }
+
+    @Command(
+            name = "delete",
+            mixinStandardHelpOptions = true,
+            description = "Delete a subscription and the messages that it has not pushed yet.")
+    int delete(
+            @Parameters(index = "0", paramLabel = "TOPIC", description = "Topic name") String topic,
+            @Parameters(index = "1", paramLabel = "SUBSCRIPTION", description = "Subscription name")
+                    String subscription) {
+        return commands.run(
+                spec,
+                (client, out) ->
+                        client.call("Unsubscribe", named(topic, subscription)).join());
+    }
+
+    private static Map<String, String> named(String topic, String subscription) {
+        var parameters = new HashMap<String, String>();
+        parameters.put("topicName", topic);
+        parameters.put("subscriptionName", subscription);
+        return parameters;
+    }
+}

@@ -1,0 +1,141 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.cli.topic;
+
+import io.quorummq.cli.client.AttributeText;
+import io.quorummq.cli.client.AttributeWords;
+import io.quorummq.cli.client.CmqCommands;
+import io.quorummq.cli.client.ListOptions;
+import io.quorummq.cli.output.JsonOut;
+import io.quorummq.cli.output.Report;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** The {@code topic list|show|create|set|delete} commands, which manage the topics of a running node. */
+@Command(
+        name = "topic",
+        addMethodSubcommands = false,
+        mixinStandardHelpOptions = true,
+        description = "List, show, create, change and delete topics of a running node.")
+public final class TopicCommand implements Runnable {
+    private static final AttributeWords ATTRIBUTES =
+            new AttributeWords("a topic", List.of("maxMsgSize", "filterType", "trace"), List.of());
+
+    @Mixin
+    private CmqCommands commands;
+
+    @Spec
+    @SuppressWarnings("NullAway.Init") // Injected by picocli before any command runs.
+    private CommandSpec spec;
+
+    /** Creates the command with the options that all its subcommands share. */
+    public TopicCommand(CmqCommands commands) {
+        this.commands = commands;
+    }
+
+    @Override
+    public void run() {
+        throw new ParameterException(
+                spec.commandLine(), "missing subcommand for topic: list, show, create, set or delete");
+    }
+
+    @Command(
+            name = "list",
+            mixinStandardHelpOptions = true,
+            description = "List topics with their counts. If the output is piped, print only their names.")
+    int list(
+            @Parameters(
+                            arity = "0..1",
+                            paramLabel = "WORD",
+                            description = "Show only topics whose name contains this text")
+                    @Nullable
+                    String word,
+            @Mixin ListOptions list) {
+        return list.search(commands, spec, Report.TOPICS, word);
+    }
+
+    @Command(
+            name = "show",
+            mixinStandardHelpOptions = true,
+            description =
+                    "Show a topic's attributes and the number of messages that a subscriber has not consumed" + " yet.")
+    int show(
+            @Parameters(paramLabel = "TOPIC", description = "Topic name") String topic,
+            @Option(names = "--json", description = "Print a JSON object") boolean json) {
+        return commands.run(spec, (client, out) -> {
+            var members = client.call("GetTopicAttributes", Map.of("topicName", topic))
+                    .join()
+                    .members();
+            if (json) {
+                JsonOut.print(out, members);
+            } else {
+                AttributeText.print(out, members, name -> false);
+            }
+        });
+    }
+
+    @Command(name = "create", mixinStandardHelpOptions = true, description = "Create a topic and print its ID.")
+    int create(
+            @Parameters(index = "0", paramLabel = "TOPIC", description = "Topic name") String topic,
+            @Parameters(
+                            index = "1..*",
+                            arity = "0..*",
+                            paramLabel = "NAME=VALUE",
+                            description = "Attributes: maxMsgSize, filterType (subscriptions filter by 1:"
+                                    + " tags, the default, or 2: routing keys), trace")
+                    @Nullable
+                    List<String> attributes) {
+        var parameters = parsed("create", topic, attributes);
+        return commands.run(
+                spec,
+                (client, out) -> out.println(
+                        client.call("CreateTopic", parameters).join().text("topicId")));
+    }
+
+    @Command(name = "set", mixinStandardHelpOptions = true, description = "Change attributes of a topic.")
+    int set(
+            @Parameters(index = "0", paramLabel = "TOPIC", description = "Topic name") String topic,
+            @Parameters(
+                            index = "1..*",
+                            arity = "1..*",
+                            paramLabel = "NAME=VALUE",
+                            description = "Attributes: maxMsgSize, trace")
+                    List<String> attributes) {
+        var parameters = parsed("set", topic, attributes);
+        if (parameters.containsKey("filterType")) {
+            throw new ParameterException(
+                    spec.subcommands().getOrDefault("set", spec.commandLine()),
+                    "the filterType of a topic cannot be changed; allowed: maxMsgSize=VALUE," + " trace=VALUE");
+        }
+        return commands.run(
+                spec,
+                (client, out) -> client.call("SetTopicAttributes", parameters).join());
+    }
+
+    @Command(
+            name = "delete",
+            mixinStandardHelpOptions = true,
+            description = "Delete a topic that has no subscriptions.")
+    int delete(@Parameters(paramLabel = "TOPIC", description = "Topic name") String topic) {
+        return commands.run(
+                spec,
+                (client, out) ->
+                        client.call("DeleteTopic", Map.of("topicName", topic)).join());
+    }
+
+    private Map<String, String> parsed(String command, String topic, @Nullable List<String> attributes) {
+        var parameters = new HashMap<>(ATTRIBUTES.parse(
+                spec.subcommands().getOrDefault(command, spec.commandLine()),
+                attributes == null ? List.of() : attributes));
+        parameters.put("topicName", topic);
+        return parameters;
+    }
+}

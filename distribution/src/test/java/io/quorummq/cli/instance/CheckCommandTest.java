@@ -1,0 +1,170 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+package io.quorummq.cli.instance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorummq.cli.QuorumMq;
+import io.quorummq.cli.output.Errors;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.InstantSource;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
+
+/** Tests checking an Artemis instance, migrating it and checking the result, without any change to the original. */
+@Isolated("says where the installation is")
+final class CheckCommandTest {
+    private static final Path FILE =
+            Path.of("..", "core", "src", "test", "resources", "artemis-instance", "broker.xml");
+
+    private final StringWriter out = new StringWriter();
+
+    @TempDir
+    private Path directory;
+
+    private Path old;
+
+    @BeforeEach
+    void makeInstance() throws IOException {
+        System.setProperty(
+                "quorummq.app", Path.of("..").toAbsolutePath().normalize().toString());
+        old = directory.resolve("old");
+        Files.createDirectories(old.resolve("etc/parts"));
+        Files.createDirectories(old.resolve("lib"));
+        Files.copy(FILE, old.resolve("etc/broker.xml"));
+        Files.writeString(old.resolve("etc/parts/more.xml"), "<diverts xmlns=\"urn:activemq:core\"/>");
+        Files.writeString(old.resolve("etc/artemis-roles.properties"), "amq = admin");
+        Files.writeString(old.resolve("etc/login.config"), """
+                /* not this one:
+                   LDAPLoginModule required */
+                activemq {
+                    org.apache.activemq.artemis.spi.core.security.jaas.PropertiesLoginModule sufficient
+                        org.apache.activemq.jaas.properties.user="artemis-users.properties";
+                    org.apache.activemq.artemis.spi.core.security.jaas.GuestLoginModule sufficient
+                        org.apache.activemq.jaas.guest.user="guest";
+                };
+                """);
+        Files.writeString(old.resolve("etc/log4j2.properties"), "not for a home");
+        Files.writeString(old.resolve("lib/own.jar"), "a jar");
+    }
+
+    @AfterEach
+    void forget() {
+        System.clearProperty("quorummq.app");
+    }
+
+    private int run(String... words) {
+        var line =
+                QuorumMq.commandLine(new CheckCommand(), new CreateCommand(InstantSource.system(), new SecureRandom()));
+        out.getBuffer().setLength(0);
+        return line.setOut(new PrintWriter(out, true))
+                .setErr(new PrintWriter(out, true))
+                .execute(words);
+    }
+
+    private static Map<String, String> contents(Path of) throws IOException {
+        var contents = new TreeMap<String, String>();
+        try (var files = Files.walk(of)) {
+            for (var file : files.filter(Files::isRegularFile).toList()) {
+                contents.put(of.relativize(file).toString(), Files.readString(file));
+            }
+        }
+        return contents;
+    }
+
+    @Test
+    void migratesArtemisInstanceWithoutModifyingIt() throws IOException {
+        var before = contents(old);
+        assertThat(run("check", old.toString())).as(out.toString()).isZero();
+        assertThat(out.toString())
+                .contains(
+                        "line 12: <journal-type>",
+                        "ignore HORNETQ",
+                        "login.config line 6: GuestLoginModule",
+                        "create --from")
+                .doesNotContain("LDAP");
+
+        var cluster = directory.resolve("new");
+        assertThat(run("create", cluster.toString(), "--nodes", "3", "--from", old.toString()))
+                .as(out.toString())
+                .isZero();
+
+        assertThat(out.toString()).contains("n1/bin/quorummq run\n", "n3/bin/quorummq run --port-offset 2\n");
+        assertThat(contents(old)).isEqualTo(before);
+        for (var node : new String[] {"n1", "n2", "n3"}) {
+            assertThat(contents(cluster.resolve(node)))
+                    .containsEntry("etc/broker.xml", Files.readString(FILE))
+                    .containsEntry("etc/parts/more.xml", before.get("etc/parts/more.xml"))
+                    .containsEntry("etc/artemis-roles.properties", "amq = admin")
+                    .containsEntry("lib/own.jar", "a jar")
+                    .doesNotContainEntry("etc/log4j2.properties", "not for a home");
+            var made = contents(cluster.resolve(node));
+            assertThat(run("check", cluster.resolve(node).toString()))
+                    .as(out.toString())
+                    .isZero();
+            assertThat(contents(cluster.resolve(node))).isEqualTo(made);
+        }
+    }
+
+    @Test
+    void followsSymbolicLinkToConfigurationDirectory() throws IOException {
+        Files.move(old.resolve("etc"), directory.resolve("elsewhere"));
+        Files.createSymbolicLink(old.resolve("etc"), directory.resolve("elsewhere"));
+        var home = directory.resolve("new");
+
+        assertThat(run("create", home.toString(), "--from", old.toString()))
+                .as(out.toString())
+                .isZero();
+
+        assertThat(home.resolve("etc/artemis-roles.properties")).hasContent("amq = admin");
+        assertThat(home.resolve("etc/parts/more.xml")).isRegularFile();
+    }
+
+    @Test
+    void reportsEveryErrorWithoutWritingFiles() throws IOException {
+        var home = directory.resolve("home");
+        assertThat(run("create", home.toString())).isZero();
+        var file = home.resolve("etc/broker.xml");
+        Files.writeString(
+                file,
+                Files.readString(file)
+                        .replace("<min-disk-free>256M", "<min-disk-free>lots")
+                        .replace("key=\"port\" value=\"${quorummq.admin.port:9090}\"", "key=\"port\" value=\"99999\""));
+        Files.writeString(home.resolve("etc/cluster.properties"), "version=1\ncluster.id=none\n");
+        Files.writeString(home.resolve("etc/credential"), "one two three four five six seven\u0000");
+        Files.writeString(home.resolve("etc/artemis-users.properties"), "admin");
+        var before = contents(home);
+
+        assertThat(run("check", home.toString())).isEqualTo(Errors.USAGE);
+
+        assertThat(out.toString().lines())
+                .satisfiesExactly(
+                        line -> assertThat(line).contains("broker.xml line", "min-disk-free", "lots"),
+                        line -> assertThat(line).contains("broker.xml line", "AdminPlugin is '99999'"),
+                        line -> assertThat(line).contains("artemis-users.properties line 1"),
+                        line -> assertThat(line).contains("cluster.properties"),
+                        line -> assertThat(line).contains("etc/credential"),
+                        line -> assertThat(line).isEqualTo("5 errors in " + home));
+        assertThat(contents(home)).isEqualTo(before);
+    }
+
+    @Test
+    void rejectsInvalidSourceInstanceBeforeCreatingFiles() {
+        var place = directory.resolve("new");
+
+        assertThat(run("create", place.toString(), "--from", directory.toString()))
+                .isEqualTo(Errors.USAGE);
+
+        assertThat(out.toString()).contains("--from " + directory, "etc/broker.xml");
+        assertThat(place).doesNotExist();
+    }
+}
